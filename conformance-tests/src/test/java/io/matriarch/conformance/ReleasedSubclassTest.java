@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedSubclassTest {
     /** A shallow clone lacks these commits. Run {@code git fetch --unshallow} there. */
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void passesTheNewerTestsOrSkipsThem(String release, @TempDir Path directory) throws Exception {
         String archive = directory.resolve("sample.tar").toString();
         Programs.run(

@@ -17,7 +17,9 @@ public enum OldRelease {
     /** Has terms, but no floor and no final position. */
     THIRD("defdaa03"),
     /** The first release with a floor and a final position. */
-    FOURTH("602306fa");
+    FOURTH("602306fa"),
+    /** Release 0.2.0, the first with {@code apply}. */
+    FIFTH("2509132e");
 
     private final String commit;
 

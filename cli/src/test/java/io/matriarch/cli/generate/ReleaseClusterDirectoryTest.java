@@ -20,22 +20,30 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The directory that {@code generate cluster} of release 602306fa has written. */
+/** The directory that {@code generate cluster} of a release has written. */
+@ParameterizedClass
+@ValueSource(strings = {"602306fa", "2509132e"})
 class ReleaseClusterDirectoryTest {
-    private static final Path SAMPLE = Path.of("../dev/release-samples/602306fa/generated");
     private static final String RECORDED_PATH = "/var/tmp/sample/generated";
 
+    private final Path sample;
     @TempDir private Path directory;
     private X509Certificate ca;
     private ClusterDirectory cluster;
     private ClusterSpec spec;
 
+    ReleaseClusterDirectoryTest(String release) {
+        this.sample = Path.of("../dev/release-samples", release, "generated");
+    }
+
     @BeforeEach
     void copySample() throws IOException {
-        try (Stream<Path> files = Files.walk(SAMPLE)) {
+        try (Stream<Path> files = Files.walk(sample)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path target = directory.resolve(SAMPLE.relativize(file));
+                Path target = directory.resolve(sample.relativize(file));
                 Files.createDirectories(target.getParent());
                 Files.writeString(
                         target,
@@ -83,7 +91,7 @@ class ReleaseClusterDirectoryTest {
             assertThat(directory.resolve(file)).content().contains("127.0.0.14:");
         }
         String password = config("pg3").text("restapi.authentication.password").orElseThrow();
-        assertThat(SAMPLE.resolve("pg1/matriarch.yml")).content().contains(password);
+        assertThat(sample.resolve("pg1/matriarch.yml")).content().contains(password);
         certificate("pg3").verify(ca.getPublicKey());
     }
 

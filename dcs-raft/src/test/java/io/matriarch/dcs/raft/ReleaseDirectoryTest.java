@@ -35,7 +35,7 @@ class ReleaseDirectoryTest {
 
     /** The directory was copied while the voter ran, so it has a snapshot and an open log. */
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void allKeysAreThere(String release) throws IOException {
         Map<String, String> keys = keysIn(release + "/raft.zip");
         Map<String, String> recorded = recordedKeys(release + "/keys.txt");
@@ -46,7 +46,8 @@ class ReleaseDirectoryTest {
     @ParameterizedTest
     @CsvSource({
         "defdaa03, 00000000-6b31-1bcd-8d6f-b9229c22ef4a",
-        "602306fa, 00000000-6b34-e49e-9e85-ea22c3cd0a1f"
+        "602306fa, 00000000-6b34-e49e-9e85-ea22c3cd0a1f",
+        "2509132e, 00000000-6b38-7dae-b98a-9e9635879399"
     })
     void aRecoveredGroupKeepsItsIdentityAndItsKeys(String release, String identity)
             throws IOException {

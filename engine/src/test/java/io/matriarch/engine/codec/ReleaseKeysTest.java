@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,7 +60,8 @@ class ReleaseKeysTest {
         "72babd6, false, false",
         "8fb68d3f, true, false",
         "defdaa03, true, true",
-        "602306fa, true, true"
+        "602306fa, true, true",
+        "2509132e, true, true"
     })
     void theClusterAfterASwitchover(String release, boolean synchronous, boolean terms)
             throws IOException {
@@ -88,15 +88,16 @@ class ReleaseKeysTest {
         assertThat(replica.tags().failoverPriority()).isEqualTo(2);
     }
 
-    @Test
-    void theFloorTheSitesAndTheLogicalSlots() throws IOException {
-        ClusterView view = view(keys("602306fa/keys.txt"));
+    @ParameterizedTest
+    @CsvSource({"602306fa, 88093752", "2509132e, 88093864"})
+    void theFloorTheSitesAndTheLogicalSlots(String release, long lsn) throws IOException {
+        ClusterView view = view(keys(release + "/keys.txt"));
         Floor floor = view.status().floor().orElseThrow();
         assertThat(view.systemId()).contains(floor.systemId());
         assertThat(floor.term()).isEqualTo(3);
         assertThat(floor.position().branch().timeline()).isEqualTo(3);
-        assertThat(floor.position().end().bytes()).isEqualTo(88_093_752L);
-        assertThat(floor.listed().bytes()).isEqualTo(88_093_752L);
+        assertThat(floor.position().end().bytes()).isEqualTo(lsn);
+        assertThat(floor.listed().bytes()).isEqualTo(lsn);
         assertThat(floor.end()).isEmpty();
         assertThat(view.status().currentSite()).contains("east");
         assertThat(view.status().logicalSlots().required()).containsExactly("changes");
@@ -107,9 +108,10 @@ class ReleaseKeysTest {
         assertThat(leader.site()).contains("east");
     }
 
-    @Test
-    void theProgressOfARestore() throws IOException {
-        ClusterView view = view(keys("602306fa/keys-restored.txt"));
+    @ParameterizedTest
+    @ValueSource(strings = {"602306fa", "2509132e"})
+    void theProgressOfARestore(String release) throws IOException {
+        ClusterView view = view(keys(release + "/keys-restored.txt"));
         MaintenanceRun run = MaintenanceRunCodec.read(view).orElseThrow();
         assertThat(run.procedure()).isEqualTo("restore");
         assertThat(run.steps()).isNotEmpty().allMatch(MaintenanceRun.Step::done);
@@ -121,7 +123,7 @@ class ReleaseKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
     void theProgressOfAMajorUpgrade(String release) throws IOException {
         MaintenanceRun run =
                 MaintenanceRunCodec.read(view(keys(release + "/keys-upgraded.txt"))).orElseThrow();
@@ -141,7 +143,10 @@ class ReleaseKeysTest {
                 "defdaa03/keys-upgraded.txt",
                 "602306fa/keys.txt",
                 "602306fa/keys-restored.txt",
-                "602306fa/keys-upgraded.txt"
+                "602306fa/keys-upgraded.txt",
+                "2509132e/keys.txt",
+                "2509132e/keys-restored.txt",
+                "2509132e/keys-upgraded.txt"
             })
     void everyFieldIsRead(String file) throws IOException {
         Map<String, String> keys = keys(file);

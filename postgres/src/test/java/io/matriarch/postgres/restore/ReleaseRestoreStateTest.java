@@ -16,15 +16,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The state that release 602306fa has saved of a promoted restore that awaits {@code --finish}. */
+/** The state that a release has saved of a promoted restore that awaits {@code --finish}. */
+@ParameterizedClass
+@ValueSource(strings = {"602306fa", "2509132e"})
 class ReleaseRestoreStateTest {
-    private static final Path MEMBERS = Path.of("../dev/release-samples/602306fa/restored");
+    private final Path members;
 
-    private static RestoreDirectory directory(String member) {
-        Path data = MEMBERS.resolve(member).resolve("data");
+    ReleaseRestoreStateTest(String release) {
+        this.members = Path.of("../dev/release-samples", release, "restored");
+    }
+
+    private RestoreDirectory directory(String member) {
+        Path data = members.resolve(member).resolve("data");
         ServerParts parts = ServerParts.of(member, data, Map.of());
         return new RestoreDirectory(parts.installation, parts.memberFiles);
     }
@@ -55,7 +63,7 @@ class ReleaseRestoreStateTest {
 
     @Test
     void theCommitThatTheFormerStandbyDiscarded() throws IOException {
-        Path record = FileTree.entries(MEMBERS.resolve("pg1/data.discarded")).get(0);
+        Path record = FileTree.entries(members.resolve("pg1/data.discarded")).get(0);
         String text = Files.readString(record.resolve("record.json"));
         DiscardedCommits commits =
                 DiscardedCommitsCodec.parse(text, record.toString()).orElseThrow();

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,7 +60,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void theDynamicConfiguration(String release) throws IOException {
         restore(release + "/pg2");
         assertThat(DynamicCache.read(data()))
@@ -71,7 +70,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void theLeaseDeadline(String release) throws IOException {
         restore(release + "/pg2");
         long deadline = moveToThisBoot(LeaseNote.NAME);
@@ -83,14 +82,14 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void theFilesOfFailsafeMode(String release) throws IOException {
         restore(release + "/pg2");
         assertThat(failsafe(start("pg2")).named()).isEqualTo(Map.of("pg1", PG1, "pg2", PG2));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void theAcknowledgementOfTheLeader(String release) throws IOException {
         restore(release + "/pg1");
         long deadline = moveToThisBoot(FailsafeNotes.AGREEMENT);
@@ -101,7 +100,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void theMarkersOfAnInterruptedBaseBackup(String release) throws IOException {
         restore(release + "/unfinished");
         assertThat(start("pg2").memberFiles.unfinished().leftBehind()).isTrue();
@@ -117,7 +116,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
     void theTermAndTheMemberId(String release) throws IOException {
         restore(release + "/pg1");
         List<String> lines = Files.readAllLines(data().resolve("matriarch.term"));
@@ -131,9 +130,10 @@ class ReleaseFilesTest {
         assertThat(TermCodec.text(term)).isEqualTo(lines.get(2));
     }
 
-    @Test
-    void theFloorInTheTerm() throws IOException {
-        restore("602306fa/pg1");
+    @ParameterizedTest
+    @ValueSource(strings = {"602306fa", "2509132e"})
+    void theFloorInTheTerm(String release) throws IOException {
+        restore(release + "/pg1");
         Term term = start("pg1").memberFiles.termFile().inherited().orElseThrow();
         assertThat(term.floor().orElseThrow().bytes()).isEqualTo(88_093_184L);
         assertThat(term.path()).contains("/db/2024");
@@ -141,7 +141,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
     void theOtherMembers(String release) throws IOException {
         restore(release + "/pg1");
         FormerMembersFile file = new FormerMembersFile(start("pg1").installation);
@@ -150,7 +150,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
     void theWalDirectoryAndItsOwner(String release) throws IOException {
         restore(release + "/pg2");
         Path list = directory.resolve("data.external");
@@ -178,7 +178,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
     void theBinariesAfterAMajorUpgrade(String release) throws IOException {
         restore(release + "/upgraded/pg1");
         assertThat(start("pg1").installation.get().tool("postgres"))

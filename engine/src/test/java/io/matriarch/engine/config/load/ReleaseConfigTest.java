@@ -31,7 +31,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A configuration with which a release has run must give the same results today. */
 @ParameterizedClass
-@CsvSource({"72babd6, OFF, 1", "8fb68d3f, ON, 2", "defdaa03, ON, 3", "602306fa, ON, 4"})
+@CsvSource({
+    "72babd6, OFF, 1",
+    "8fb68d3f, ON, 2",
+    "defdaa03, ON, 3",
+    "602306fa, ON, 4",
+    "2509132e, ON, 5"
+})
 class ReleaseConfigTest {
     private static final Map<String, String> ENVIRONMENT =
             Map.of(

@@ -1,0 +1,7 @@
+package io.matriarch.election;
+
+class FifthReleaseUpgradeTest extends ReleaseUpgradeCases {
+    FifthReleaseUpgradeTest() {
+        super(OldRelease.FIFTH);
+    }
+}
