@@ -34,6 +34,8 @@ final class FlushTimes {
     /** The longest flush of each finished period, the latest first. */
     private final Write[] periods = new Write[PERIODS];
 
+    private final RecentFlushes recent = new RecentFlushes();
+
     private Write longest = Write.NONE;
     private LongSupplier flushedIndex = () -> Long.MAX_VALUE;
     private long index;
@@ -56,6 +58,7 @@ final class FlushTimes {
     }
 
     synchronized void started(long lastIndex) {
+        recent.started();
         index = lastIndex;
         startedAt = nanos.getAsLong();
         if (!polling) {
@@ -80,6 +83,7 @@ final class FlushTimes {
     private Write measure() {
         long now = nanos.getAsLong();
         Write running = isFlushing() ? new Write(startedAt, now - startedAt) : Write.NONE;
+        recent.lasted(running.length());
         if (waitingAfter.equals(OptionalLong.of(flushedIndex.getAsLong()))) {
             running = running.longer(new Write(waitingSince, now - waitingSince));
         }
@@ -117,6 +121,11 @@ final class FlushTimes {
                         .mapToLong(limit -> limit.toNanos() - running)
                         .filter(left -> left > 0)
                         .reduce(usual.toNanos(), Math::min));
+    }
+
+    /** See {@link RecentFlushes#typical}. */
+    synchronized Duration typical() {
+        return recent.typical(measure().length());
     }
 
     /** The longest recent write, including a running one. */

@@ -61,6 +61,25 @@ class FlushTimesTest {
                 .hasMillis(period);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "two slow flushes, 100 100 1000 1000 100, 0",
+        "most flushes are slow, 1000 100 1000 100 1000, 900",
+        "recovered, 1000 1000 1000 1000 100 100 100, 0",
+        "the disk hangs, 100 100 4000?, 4000"
+    })
+    void theTypicalFlushOutlastsAnIdlePeriod(String name, String writes, int typical) {
+        times.endPeriod(() -> flushed, flushed);
+        for (String write : writes.split(" ")) {
+            write(write);
+        }
+        for (int period = 0; period < 10; period++) {
+            times.endPeriod(() -> flushed, flushed);
+        }
+
+        assertThat(times.typical()).hasMillis(typical);
+    }
+
     private void write(String write) {
         long appended = flushed + 1;
         if (!write.contains("!")) {
