@@ -209,7 +209,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private Optional<VoterReport> report() {
         return division()
                 .map(RatisMachine::of)
-                .map(machine -> new VoterReport(machine.flushes().worst(), probes.links()));
+                .map(machine -> VoterReport.of(machine.flushes(), probes.links(), settings));
     }
 
     private Optional<Address> otherLeader() {
