@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -20,10 +21,14 @@ import org.slf4j.LoggerFactory;
  * The calls that a member makes to each other member about once a second. They discover a newer
  * Raft group, measure the links, and bring the followers' reports to the leader. One thread runs
  * them, and any thread may read the results.
+ *
+ * <p>The links between followers matter only for a handover or an election, so they are probed less
+ * often while all links are good.
  */
 final class PeerProbes {
     private static final Logger LOG = LoggerFactory.getLogger(PeerProbes.class);
     private static final Duration REPORT_WAIT = Duration.ofMillis(200);
+    private static final int ROUNDS_BETWEEN_FOLLOWERS = 5;
 
     /** A probe that was sent on this channel. */
     private record Probe(ManagedChannel channel, CompletableFuture<?> response) {}
@@ -34,6 +39,7 @@ final class PeerProbes {
     private final Map<Address, ProbeHistory> histories = new ConcurrentHashMap<>();
     private final Map<Address, VoterReport> reports = new ConcurrentHashMap<>();
     private final Map<Address, Probe> lastProbes = new HashMap<>();
+    private long round;
 
     PeerProbes(Wire wire, Duration heartbeatTimeout) {
         this.wire = wire;
@@ -46,6 +52,7 @@ final class PeerProbes {
         boolean leads = member.getId().equals(member.getInfo().getLeaderId());
         histories.keySet().retainAll(peers);
         lastProbes.keySet().retainAll(peers);
+        boolean all = leads || ++round % ROUNDS_BETWEEN_FOLLOWERS == 0 || !isCalm(member);
         List<CompletableFuture<?>> responses = new ArrayList<>();
         for (Address peer : peers) {
             ProbeHistory history =
@@ -56,13 +63,20 @@ final class PeerProbes {
             } else if (history.state(System.nanoTime()) != LinkState.DOWN) {
                 channels.keepOpen(member, peer);
             }
-            if (!isWaitingFor(peer, history)) {
+            boolean due = all || Group.id(peer).equals(member.getInfo().getLeaderId());
+            if (!isWaitingFor(peer, history) && due) {
                 responses.add(probe(peer, history, leads));
             }
         }
         if (leads) {
             awaitBriefly(responses);
         }
+    }
+
+    private boolean isCalm(RaftServer.Division member) {
+        Map<Address, LinkState> links = links();
+        return member.getInfo().getLeaderId() != null
+                && Set.copyOf(links.values()).equals(Set.of(LinkState.GOOD));
     }
 
     /** A slow member has one probe in flight. Only a lost connection counts as a failure. */

@@ -256,7 +256,7 @@ final class RatisMachine extends BaseStateMachine {
 
     @Override
     public SnapshotInfo getLatestSnapshot() {
-        return snapshots.storage().getLatestSnapshot();
+        return snapshots.latest().orElse(null);
     }
 
     @Override

@@ -39,11 +39,17 @@ final class SnapshotFiles {
     private static final String UNFINISHED = ".tmp";
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private volatile boolean exists;
     private RaftStorage member;
 
     /** Where the library finds them. */
     SimpleStateMachineStorage storage() {
         return storage;
+    }
+
+    /** While there is none, Ratis's storage would list the directory for each append. */
+    Optional<SingleFileSnapshotInfo> latest() {
+        return exists ? Optional.ofNullable(storage.getLatestSnapshot()) : Optional.empty();
     }
 
     /**
@@ -67,6 +73,7 @@ final class SnapshotFiles {
      */
     Optional<Saved> load() throws IOException {
         Optional<SingleFileSnapshotInfo> latest = Optional.ofNullable(storage.loadLatestSnapshot());
+        exists = latest.isPresent();
         if (latest.isEmpty()) {
             checkNone();
             return Optional.empty();
@@ -183,6 +190,7 @@ final class SnapshotFiles {
         force(file.getParent());
         storage.updateLatestSnapshot(
                 new SingleFileSnapshotInfo(new FileInfo(file, checksum), last));
+        exists = true;
     }
 
     /** Ratis receives a snapshot in a temporary directory, and does not sync it. */

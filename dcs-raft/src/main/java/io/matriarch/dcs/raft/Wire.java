@@ -214,6 +214,8 @@ final class Wire implements AutoCloseable {
                         .intercept(new Forwarding.ClientSide(), observer)
                         .directExecutor()
                         .disableRetry()
+                        // Otherwise gRPC sends a ping with each response, to tune the window.
+                        .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                         .maxInboundMessageSize(LARGEST_MESSAGE);
         if (routes.containsKey(member)) {
             // Its certificate names the member, not the way to it.
