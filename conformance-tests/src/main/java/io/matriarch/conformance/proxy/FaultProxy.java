@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ public final class FaultProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final Weather weather = new Weather();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger accepted = new AtomicInteger();
 
     private FaultProxy(InetSocketAddress server, ServerSocket listener) {
         this.server = server;
@@ -140,6 +142,11 @@ public final class FaultProxy implements AutoCloseable {
         return connections.size();
     }
 
+    /** How many connections clients have opened since the start. */
+    public int accepted() {
+        return accepted.get();
+    }
+
     @Override
     public void close() {
         try {
@@ -155,6 +162,7 @@ public final class FaultProxy implements AutoCloseable {
         while (!listener.isClosed()) {
             try {
                 Socket client = listener.accept();
+                accepted.incrementAndGet();
                 Connection connection = new Connection(client, server, weather, connections);
                 connections.add(connection);
                 if (weather.fault() == Fault.CUT || listener.isClosed()) {

@@ -6,6 +6,7 @@ import com.ecwid.consul.transport.TransportException;
 import com.ecwid.consul.v1.ConsulRawClient;
 import com.ecwid.consul.v1.Request;
 import io.matriarch.backend.Daemons;
+import io.matriarch.backend.LateResponse;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
 import java.net.ConnectException;
@@ -15,12 +16,11 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -55,28 +55,50 @@ final class Agent implements AutoCloseable {
 
     /** Sends a request once. */
     Answer send(Ask ask, Deadline deadline) throws Unanswered {
+        return send(ask, deadline, deadline, new LateResponse<>(deadline, nanos -> {}));
+    }
+
+    /**
+     * Sends a request once, as one attempt of a call.
+     *
+     * @param timeout when to stop waiting; {@code late} may keep the request open until the
+     *     deadline
+     */
+    Answer send(Ask ask, Deadline timeout, Deadline deadline, LateResponse<Answer> late)
+            throws Unanswered {
         Trip trip = new Trip(connections.client(), deadline);
         ConsulRawClient client =
                 new ConsulRawClient(trip, address.schemeAndHost(), address.port(), "");
-        Future<HttpResponse> reply;
+        CompletableFuture<Answer> reply = new CompletableFuture<>();
         try {
-            reply = threads.submit(() -> reply(client, ask, deadline));
+            threads.execute(
+                    () -> {
+                        try {
+                            reply.complete(answer(reply(client, ask, deadline)));
+                        } catch (Unanswered | RuntimeException | Error e) {
+                            reply.completeExceptionally(e);
+                        }
+                    });
         } catch (RejectedExecutionException e) {
             throw new Unanswered(
                     Unanswered.Kind.NOT_SENT, "the connection to Consul was closed", e);
         }
+        Runnable abort =
+                () -> {
+                    if (!reply.isDone()) {
+                        trip.giveUp();
+                    }
+                };
         try {
-            return answer(reply.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
+            return late.await(reply, abort, timeout.remainingNanos());
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Unanswered unanswered
                     ? unanswered
                     : unanswered(Unanswered.Kind.LOST, e.getCause());
         } catch (TimeoutException e) {
-            trip.giveUp();
             throw new Unanswered(
                     Unanswered.Kind.LOST, "no response from the Consul agent at " + address, e);
         } catch (InterruptedException e) {
-            trip.giveUp();
             Thread.currentThread().interrupt();
             throw new Unanswered(Unanswered.Kind.LOST, "interrupted while waiting for Consul", e);
         }

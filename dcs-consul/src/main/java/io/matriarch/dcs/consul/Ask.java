@@ -48,6 +48,11 @@ record Ask(Method method, String path, List<String> parameters, Optional<String>
         return method == Method.GET;
     }
 
+    /** Whether the servers write it to their Raft log. They renew a session in memory. */
+    boolean commits() {
+        return !reads() && needsLeader() && !path.startsWith("/v1/session/renew/");
+    }
+
     /** Whether only servers that have a leader answer it. */
     boolean needsLeader() {
         return !path.startsWith("/v1/agent/") && !parameters.contains("stale");

@@ -3,7 +3,9 @@ package io.matriarch.dcs.consul;
 import io.matriarch.backend.Attempts;
 import io.matriarch.backend.Backoff;
 import io.matriarch.backend.Doubt;
+import io.matriarch.backend.LateResponse;
 import io.matriarch.backend.Lifetime;
+import io.matriarch.backend.ResponseTimes;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
@@ -13,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes requests to the agent, each within one deadline that is spent over several attempts: an
- * agent that does not answer on one connection may do so on another.
+ * agent that does not answer on one connection may do so on another. An attempt lasts at least
+ * twice as long as the last response took, and a late response to an earlier attempt counts.
  *
  * <p>Servers that have just come back hold a request until they have a leader, and look for one
  * only a few times a second. Who leads they tell at once; so after Consul was away that is asked,
@@ -39,6 +42,7 @@ final class Calls implements AutoCloseable {
     private final Agent agent;
     private final Optional<String> datacenter;
     private final Lifetime lifetime = new Lifetime("Consul");
+    private final ResponseTimes responseTimes = new ResponseTimes();
     private volatile Duration share = SMALLEST_SHARE;
 
     /** Until when requests wait for a leader here, after Consul was away. */
@@ -56,6 +60,11 @@ final class Calls implements AutoCloseable {
     void timing(Duration retryTimeout) {
         Duration third = retryTimeout.dividedBy(3);
         share = third.compareTo(SMALLEST_SHARE) > 0 ? third : SMALLEST_SHARE;
+    }
+
+    /** How long a response may take while Consul is as slow as it was in the last read. */
+    Duration readTimeout() {
+        return Duration.ofNanos(responseTimes.timeoutNanos(false));
     }
 
     /** A request to the data center of the keys. */
@@ -103,6 +112,8 @@ final class Calls implements AutoCloseable {
         private final Repeat repeat;
         private final Ask ask;
         private final Backoff backoff = new Backoff();
+        private final LateResponse<Answer> late;
+        private final LateResponse<Answer> lateLeader;
         private String last = "timed out before the request could be sent";
 
         /** Whether the last attempt found nobody whom it could have burdened. */
@@ -113,6 +124,20 @@ final class Calls implements AutoCloseable {
             this.what = what;
             this.repeat = repeat;
             this.ask = ask;
+            this.late = new LateResponse<>(deadline, this::measured);
+            this.lateLeader = new LateResponse<>(deadline, nanos -> {});
+        }
+
+        /** The agent responds to other requests without asking the servers. */
+        private void measured(long nanos) {
+            if (ask.needsLeader()) {
+                responseTimes.record(ask.commits(), nanos);
+            }
+        }
+
+        private Deadline timeout() {
+            long nanos = Math.max(share.toNanos(), responseTimes.timeoutNanos(ask.commits()));
+            return deadline.atMost(Duration.ofNanos(nanos));
         }
 
         @Override
@@ -138,7 +163,7 @@ final class Calls implements AutoCloseable {
                     return Optional.empty();
                 }
                 sent = true;
-                Answer answer = agent.send(ask, deadline.atMost(share));
+                Answer answer = agent.send(ask, timeout(), deadline, late);
                 if (answer.forbidden()) {
                     throw forbidden(what, answer.toString(), doubt.isRaised());
                 }
@@ -180,7 +205,7 @@ final class Calls implements AutoCloseable {
             if (!ask.needsLeader() || election.filter(end -> !end.passed()).isEmpty()) {
                 return false;
             }
-            Answer leader = agent.send(there(WHO_LEADS), deadline.atMost(share));
+            Answer leader = agent.send(there(WHO_LEADS), timeout(), deadline, lateLeader);
             if (leader.withoutServers()) {
                 expectElection();
                 last = leader.toString();
@@ -199,7 +224,7 @@ final class Calls implements AutoCloseable {
          * that one it lists.
          */
         private void mustBeKnown(String name) throws Unanswered {
-            Answer all = agent.send(Ask.get("/v1/catalog/datacenters"), deadline.atMost(share));
+            Answer all = agent.send(Ask.get("/v1/catalog/datacenters"), timeout());
             if (all.ok() && all.text().contains("\"") && !all.text().contains('"' + name + '"')) {
                 throw new DcsException.Misconfigured(
                         "Consul data center \""

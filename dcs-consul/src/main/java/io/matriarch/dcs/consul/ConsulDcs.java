@@ -94,7 +94,14 @@ final class ConsulDcs implements Dcs {
                         memory::clear);
         this.store = new KeyValues(calls, freshness);
         this.entries = new Entries(keys, store, memory);
-        this.watch = new ScopeWatch(keys, agent("watch"), access.datacenter(), ticker, listener);
+        this.watch =
+                new ScopeWatch(
+                        keys,
+                        agent("watch"),
+                        access.datacenter(),
+                        calls::readTimeout,
+                        ticker,
+                        listener);
         this.membership = config.member().map(this::membership);
         applyTiming(config.settings());
     }

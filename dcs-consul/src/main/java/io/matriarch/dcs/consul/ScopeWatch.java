@@ -7,11 +7,14 @@ import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +43,7 @@ final class ScopeWatch implements AutoCloseable {
     private final Keys keys;
     private final Agent agent;
     private final Ask list;
+    private final Supplier<Duration> readTimeout;
     private final Ticker ticker;
     private final WatchThread thread;
     private volatile Duration wait = SHORTEST;
@@ -48,12 +52,14 @@ final class ScopeWatch implements AutoCloseable {
             Keys keys,
             Agent agent,
             Optional<String> datacenter,
+            Supplier<Duration> readTimeout,
             Ticker ticker,
             DcsListener listener) {
         this.keys = keys;
         this.agent = agent;
         Ask here = KeyValues.list(keys.folder());
         this.list = datacenter.map(name -> here.with("dc", name)).orElse(here);
+        this.readTimeout = readTimeout;
         this.ticker = ticker;
         this.thread = new WatchThread("Consul", listener);
     }
@@ -81,7 +87,8 @@ final class ScopeWatch implements AutoCloseable {
     }
 
     private void watchOnce() throws Unanswered {
-        KeyValues.Listing last = KeyValues.listing(agent.send(list, Deadline.after(ticker, LOOK)));
+        KeyValues.Listing last =
+                KeyValues.listing(agent.send(list, Deadline.after(ticker, responseTimeout())));
         thread.tell(Set.of());
         while (!thread.isClosed()) {
             KeyValues.Listing now = next(last.index());
@@ -98,11 +105,15 @@ final class ScopeWatch implements AutoCloseable {
         }
     }
 
+    private Duration responseTimeout() {
+        return Collections.max(List.of(LOOK, readTimeout.get()));
+    }
+
     /** Returns when something changed, or the wait is over. */
     private KeyValues.Listing next(long index) throws Unanswered {
         Duration asked = wait;
         Duration grace = asked.dividedBy(SERVER_JITTER);
-        Duration patience = asked.plus(grace.compareTo(LOOK) > 0 ? grace : LOOK);
+        Duration patience = asked.plus(Collections.max(List.of(grace, responseTimeout())));
         Ask changed =
                 list.with("index", Long.toUnsignedString(Math.max(index, 1)))
                         .with("wait", asked.toMillis() + "ms");

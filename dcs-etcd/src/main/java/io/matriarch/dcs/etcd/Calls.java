@@ -2,6 +2,7 @@ package io.matriarch.dcs.etcd;
 
 import io.etcd.jetcd.Client;
 import io.matriarch.backend.Lifetime;
+import io.matriarch.backend.ResponseTimes;
 import io.matriarch.spi.Deadline;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -27,6 +28,7 @@ final class Calls implements AutoCloseable {
     private final Endpoints endpoints;
     private final Connections connections;
     private final Lifetime lifetime = new Lifetime("etcd");
+    private final ResponseTimes responseTimes = new ResponseTimes();
 
     Calls(Endpoints endpoints, Connections connections) {
         this.endpoints = endpoints;
@@ -44,7 +46,21 @@ final class Calls implements AutoCloseable {
             Repeat repeat,
             Deadline deadline,
             Function<Client, CompletableFuture<T>> request) {
-        return new Trip<>(lifetime, endpoints, connections, what, repeat, deadline, request).make();
+        return new Trip<>(
+                        lifetime,
+                        endpoints,
+                        connections,
+                        responseTimes,
+                        what,
+                        repeat,
+                        deadline,
+                        request)
+                .make();
+    }
+
+    /** How long a response may take while etcd is as slow as it was in the last read. */
+    long responseTimeoutNanos() {
+        return responseTimes.timeoutNanos(false);
     }
 
     /** Whether a response with this ID comes from an etcd cluster that is not in use. */

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,9 @@ final class Connections implements AutoCloseable {
      * System#nanoTime} of its last response.
      */
     private final Map<Client, Long> watched = new HashMap<>();
+
+    /** When each client sent its first request since the last response, if it has. */
+    private final Map<Client, Long> waitingSince = new WeakHashMap<>();
 
     private Duration silence = Duration.ofSeconds(20);
     private Optional<TlsCredentials> tlsCredentials = Optional.empty();
@@ -112,8 +116,30 @@ final class Connections implements AutoCloseable {
         watched.put(client, System.nanoTime());
     }
 
+    /** A request is sent on this client's connection. */
+    synchronized void requested(Client client) {
+        waitingSince.putIfAbsent(client, System.nanoTime());
+    }
+
+    /**
+     * Throws a client away if requests have waited this long, and nothing has arrived meanwhile.
+     *
+     * @return whether it did
+     */
+    boolean discardIfSilent(Client client, long nanos) {
+        synchronized (this) {
+            Long since = waitingSince.get(client);
+            if (since == null || System.nanoTime() - since < nanos) {
+                return false;
+            }
+        }
+        discard(client);
+        return true;
+    }
+
     /** The server has responded on this client's connection. */
     synchronized void responded(Client client) {
+        waitingSince.remove(client);
         watched.replace(client, System.nanoTime());
     }
 

@@ -16,6 +16,7 @@ import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Ticker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,8 @@ final class ScopeWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScopeWatch.class);
 
     private static final Duration SHORTEST_CHECK = Duration.ofSeconds(1);
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     /** A busy machine may keep a sound server's answer waiting for less. */
     private static final Duration LEAST_PATIENCE = Duration.ofSeconds(2);
@@ -117,21 +121,37 @@ final class ScopeWatch implements AutoCloseable {
     }
 
     private void watchOnce() throws InterruptedException {
-        Deadline deadline = Deadline.after(ticker, Duration.ofSeconds(5));
-        lookAround(deadline);
-        // One at a time, and looking around has just found who answers: two would tell all twice.
-        Stream stream =
-                calls.call(
-                        "watch the cluster state",
-                        Calls.Repeat.HARMLESS,
-                        deadline,
-                        c -> new Stream(c).open());
+        lookAround(Deadline.after(ticker, REQUEST_TIMEOUT));
+        Stream stream = open(Deadline.after(ticker, REQUEST_TIMEOUT));
         try {
             thread.tell(Set.of());
             topology.discover();
             supervise(stream);
         } finally {
             stream.close();
+        }
+    }
+
+    /** Closes the streams that were overtaken, because two would report each change twice. */
+    private Stream open(Deadline deadline) {
+        List<Stream> begun = new ArrayList<>();
+        Optional<Stream> winner = Optional.empty();
+        try {
+            winner =
+                    Optional.of(
+                            calls.call(
+                                    "watch the cluster state",
+                                    Calls.Repeat.HARMLESS,
+                                    deadline,
+                                    client -> {
+                                        Stream stream = new Stream(client);
+                                        begun.add(stream);
+                                        return stream.open();
+                                    }));
+            return winner.get();
+        } finally {
+            winner.ifPresent(begun::remove);
+            begun.forEach(Stream::close);
         }
     }
 
@@ -196,6 +216,7 @@ final class ScopeWatch implements AutoCloseable {
         private final Client client;
         private final CountDownLatch ended = new CountDownLatch(1);
         private final CompletableFuture<Stream> opened = new CompletableFuture<>();
+        private final AtomicBoolean closed = new AtomicBoolean();
         private volatile Watch.Watcher watcher;
 
         /** Falls with whatever comes on this stream, its end too. */
@@ -237,7 +258,13 @@ final class ScopeWatch implements AutoCloseable {
             if (!reportsProgress) {
                 probeByReading(heard);
             }
-            return heard.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+            // A read that ends during the first wait may show that all of etcd is slow.
+            return heard.await(patience.toNanos(), TimeUnit.NANOSECONDS)
+                    || heard.await(probeTimeoutNanos() - patience.toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        private long probeTimeoutNanos() {
+            return Math.max(patience.toNanos(), calls.responseTimeoutNanos());
         }
 
         /**
@@ -247,7 +274,7 @@ final class ScopeWatch implements AutoCloseable {
          */
         private void probeByReading(CountDownLatch responded) {
             GetOption anyState = GetOption.builder().withSerializable(true).build();
-            new Attempt(patience.toNanos())
+            new Attempt(probeTimeoutNanos())
                     .start(() -> client.getKVClient().get(keys.of(EntryKind.LEADER), anyState))
                     .whenComplete(
                             (response, failure) -> {
@@ -265,7 +292,11 @@ final class ScopeWatch implements AutoCloseable {
             heard.countDown();
         }
 
+        /** Only once: a later stream may use the same client. */
         void close() {
+            if (closed.getAndSet(true)) {
+                return;
+            }
             end();
             Watch.Watcher mine = watcher;
             if (mine != null) {

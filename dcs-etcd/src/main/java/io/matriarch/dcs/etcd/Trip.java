@@ -4,6 +4,7 @@ import io.etcd.jetcd.Client;
 import io.matriarch.backend.Attempts;
 import io.matriarch.backend.Backoff;
 import io.matriarch.backend.Lifetime;
+import io.matriarch.backend.ResponseTimes;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.util.ArrayDeque;
@@ -20,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,10 @@ import org.slf4j.LoggerFactory;
  * first was slow: so a frozen endpoint costs a moment, and those requests that must not be repeated
  * lightly follow to the endpoint that answered. Endpoints that failed meanwhile, as all do during
  * an election, are asked again while a silent one is still waited for.
+ *
+ * <p>A late response causes no further work once it is known that etcd is slow: shares and the wait
+ * before the next endpoint grow with the last response time. A connection is closed only if nothing
+ * arrives on it.
  *
  * <p>The pause between laps grows, unless all who failed in a lap were away: not there, or without
  * a leader. Used by one thread.
@@ -50,11 +56,20 @@ final class Trip<T> extends Attempts<T> {
     /** Said at the door, before any work is done for a request. */
     private static final String NO_LEADER = "etcdserver: no leader";
 
-    /** A request on its way to one endpoint. */
+    /**
+     * A request on its way to one endpoint.
+     *
+     * @param share how long it is waited for before it is overdue, in nanoseconds
+     */
     private record Sent<T>(
-            Endpoint endpoint, Client client, Attempt attempt, CompletableFuture<T> answer) {
-        long waitNanos() {
-            return attempt.remainingNanos() + GRACE;
+            Endpoint endpoint,
+            Client client,
+            Attempt attempt,
+            CompletableFuture<T> answer,
+            long startedAt,
+            long share) {
+        long age() {
+            return System.nanoTime() - startedAt;
         }
 
         /** What the store said; if nothing, its time is up. */
@@ -72,12 +87,14 @@ final class Trip<T> extends Attempts<T> {
 
     private final Endpoints endpoints;
     private final Connections connections;
+    private final ResponseTimes responseTimes;
     private final String what;
     private final Calls.Repeat repeat;
     private final Function<Client, CompletableFuture<T>> request;
 
     private final Deque<Endpoint> untried = new ArrayDeque<>();
     private final List<Sent<T>> underway = new ArrayList<>();
+    private final Set<Sent<T>> overdue = new HashSet<>();
     private final BlockingQueue<Sent<T>> ended = new LinkedBlockingQueue<>();
     private final Set<Endpoint> authenticatedAnew = new HashSet<>();
     private final Set<Endpoint> badTls = new HashSet<>();
@@ -89,13 +106,14 @@ final class Trip<T> extends Attempts<T> {
 
     private Throwable last = new TimeoutException("timed out before the request could be sent");
 
-    /** From then on nobody reads {@link #ended}. */
-    private volatile boolean over;
+    /** Only the first response is measured: one slow endpoint does not make etcd slow. */
+    private final AtomicBoolean measured = new AtomicBoolean();
 
     Trip(
             Lifetime lifetime,
             Endpoints endpoints,
             Connections connections,
+            ResponseTimes responseTimes,
             String what,
             Calls.Repeat repeat,
             Deadline deadline,
@@ -103,17 +121,16 @@ final class Trip<T> extends Attempts<T> {
         super(lifetime, deadline);
         this.endpoints = endpoints;
         this.connections = connections;
+        this.responseTimes = responseTimes;
         this.what = what;
         this.repeat = repeat;
         this.request = request;
     }
 
     T make() {
-        try {
-            return run();
-        } finally {
-            over = true;
-        }
+        T answer = run();
+        underway.forEach(this::supervise);
+        return answer;
     }
 
     @Override
@@ -139,7 +156,7 @@ final class Trip<T> extends Attempts<T> {
     }
 
     private boolean mayStart() {
-        return !timeIsUp() && (underway.isEmpty() || repeat == Calls.Repeat.READ);
+        return !timeIsUp() && (!changes() || overdue.containsAll(underway));
     }
 
     private long untilNextStart() {
@@ -160,6 +177,7 @@ final class Trip<T> extends Attempts<T> {
             }
         }
         boolean away = false;
+        long delay = SLOW;
         if (!untried.isEmpty()) {
             Endpoint endpoint = untried.poll();
             Optional<Throwable> absence = endpoints.absences().lasting(endpoint, deadline);
@@ -167,9 +185,12 @@ final class Trip<T> extends Attempts<T> {
             away = absence.isPresent();
             if (!away && !timeIsUp()) {
                 start(endpoint, untried.size() + 1);
+                long usual =
+                        Math.min(responseTimes.timeoutNanos(false), deadline.remainingNanos() / 2);
+                delay = Math.max(SLOW, usual);
             }
         }
-        nextStart = System.nanoTime() + (untried.isEmpty() ? backoff.next() : SLOW);
+        nextStart = System.nanoTime() + (untried.isEmpty() ? backoff.next() : delay);
         if (away) {
             moveOn();
         }
@@ -190,7 +211,6 @@ final class Trip<T> extends Attempts<T> {
         try {
             T answer = one.said();
             endpoints.answered(one.endpoint());
-            connections.responded(one.client());
             return Optional.of(answer);
         } catch (ExecutionException | TimeoutException e) {
             Fault fault = failed(one, e);
@@ -243,24 +263,44 @@ final class Trip<T> extends Attempts<T> {
     private void start(Endpoint endpoint, int shares) {
         Client client = connections.to(endpoint);
         long left = deadline.remainingNanos();
-        Attempt attempt = new Attempt(Math.min(left, Math.max(SMALLEST_SHARE, left / shares)));
+        long share = Math.min(left, Math.max(longestSilence(), left / shares));
+        Attempt attempt = new Attempt(left);
+        long startedAt = System.nanoTime();
+        connections.requested(client);
         CompletableFuture<T> answer = attempt.start(() -> request.apply(client));
-        Sent<T> one = new Sent<>(endpoint, client, attempt, answer);
+        Sent<T> one = new Sent<>(endpoint, client, attempt, answer, startedAt, share);
         underway.add(one);
         answer.whenComplete((said, failure) -> ended(one, Optional.ofNullable(failure)));
     }
 
-    /** On a thread of the library. An endpoint that was overtaken and stays silent is dead too. */
+    /** How long a working connection may be silent, in nanoseconds. */
+    private long longestSilence() {
+        return Math.max(SMALLEST_SHARE, responseTimes.timeoutNanos(changes()));
+    }
+
+    /** On a thread of the library, also after the call has ended. */
     private void ended(Sent<T> one, Optional<Throwable> failure) {
-        if (!over) {
-            ended.add(one);
-        } else if (failure.filter(f -> Fault.of(f) == Fault.UNREACHABLE).isPresent()) {
-            LOG.debug(
-                    "the request to {} got no response from {}; another endpoint responded first",
-                    what,
-                    one.endpoint());
-            connections.discard(one.client());
+        if (failure.filter(f -> Fault.of(f).isOfConnection()).isEmpty()) {
+            connections.responded(one.client());
         }
+        if (failure.isEmpty() && !measured.getAndSet(true)) {
+            responseTimes.record(changes(), one.age());
+        }
+        ended.add(one);
+    }
+
+    /** An endpoint that was overtaken is dead if it stays silent for much longer. */
+    private void supervise(Sent<T> overtaken) {
+        long limit = Math.max(overtaken.share(), longestSilence());
+        CompletableFuture.delayedExecutor(limit - overtaken.age(), TimeUnit.NANOSECONDS)
+                .execute(() -> connections.discardIfSilent(overtaken.client(), longestSilence()));
+    }
+
+    private long waitNanos(Sent<T> one) {
+        return GRACE
+                + (overdue.contains(one)
+                        ? one.attempt().remainingNanos()
+                        : one.share() - one.age());
     }
 
     /** The next attempt to end, or whose time is up; empty when it is time to start another. */
@@ -269,17 +309,42 @@ final class Trip<T> extends Attempts<T> {
             pause(untilNextStart());
             return Optional.empty();
         }
-        long patience = underway.stream().mapToLong(Sent::waitNanos).min().orElse(0);
+        long patience = underway.stream().mapToLong(this::waitNanos).min().orElse(0);
         if (mayStart()) {
             patience = Math.min(patience, untilNextStart());
         }
         Sent<T> first = ended.poll(Math.max(0, patience), TimeUnit.NANOSECONDS);
         Optional<Sent<T>> next =
                 first == null
-                        ? underway.stream().filter(s -> s.waitNanos() <= 0).findFirst()
+                        ? underway.stream()
+                                .filter(one -> waitNanos(one) <= 0)
+                                .findFirst()
+                                .filter(this::givesUp)
                         : Optional.of(first).filter(underway::contains);
         next.ifPresent(underway::remove);
         return next;
+    }
+
+    /**
+     * Whether an attempt ends with its share. Otherwise it is overdue, and its response still
+     * counts. Only a read closes a silent connection, since a write may be waiting for a disk.
+     */
+    private boolean givesUp(Sent<T> one) {
+        if (one.attempt().remainingNanos() <= 0) {
+            return true;
+        }
+        // Even a request that is still waiting for its connection may be applied later.
+        doubt.raiseIf(changes());
+        if (repeat == Calls.Repeat.NEVER) {
+            // The request stays open, so that its response time is measured.
+            remember(new TimeoutException("no response from " + one.endpoint()));
+            throw unanswered();
+        }
+        if (!changes() && connections.discardIfSilent(one.client(), longestSilence())) {
+            return true;
+        }
+        overdue.add(one);
+        return false;
     }
 
     private Fault failed(Sent<T> one, Exception e) {
@@ -295,7 +360,9 @@ final class Trip<T> extends Attempts<T> {
         if (fault == Fault.NO_QUORUM) {
             endpoints.cluster().respondedWithoutQuorum(one.endpoint());
         }
-        if (fault.isOfConnection()) {
+        if (!Fault.said(failure)) {
+            connections.discardIfSilent(one.client(), longestSilence());
+        } else if (fault.isOfConnection()) {
             connections.discard(one.client());
         }
         switch (fault) {

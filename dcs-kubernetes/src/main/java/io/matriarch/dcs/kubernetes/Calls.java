@@ -3,7 +3,9 @@ package io.matriarch.dcs.kubernetes;
 import io.matriarch.backend.Attempts;
 import io.matriarch.backend.Backoff;
 import io.matriarch.backend.CommaList;
+import io.matriarch.backend.LateResponse;
 import io.matriarch.backend.Lifetime;
+import io.matriarch.backend.ResponseTimes;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
@@ -20,8 +22,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Spends one deadline over the API servers. Each try gets a share of what is left, so that a frozen
  * server never eats the whole budget, and a failed one moves on. All requests can be sent twice
- * without harm ({@link ApiRequest}); a reply says whether an earlier try may have taken effect.
- * Safe for use by any thread.
+ * without harm ({@link ApiRequest}); a reply says whether an earlier try may have taken effect. A
+ * try lasts at least twice as long as the last response took, and a late response to an earlier try
+ * counts. Safe for use by any thread.
  */
 final class Calls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
@@ -37,6 +40,9 @@ final class Calls implements AutoCloseable {
     private final Servers servers;
     private final Set<Integer> retriable;
     private final Lifetime lifetime = new Lifetime("Kubernetes");
+    private final ResponseTimes responseTimes = new ResponseTimes();
+
+    private record Response(Server from, Reply reply) {}
 
     Calls(Wire wire, Servers servers, Set<Integer> retriable) {
         this.wire = wire;
@@ -71,6 +77,7 @@ final class Calls implements AutoCloseable {
     private final class Trip extends Attempts<Reply> {
         private final ApiRequest request;
         private final Backoff backoff = new Backoff();
+        private final LateResponse<Response> late;
         private final boolean patient;
         private boolean credentialsRead;
 
@@ -85,6 +92,9 @@ final class Calls implements AutoCloseable {
             super(lifetime, deadline);
             this.request = request;
             this.patient = patient;
+            this.late =
+                    new LateResponse<>(
+                            deadline, nanos -> responseTimes.record(request.writes(), nanos));
         }
 
         /** One lap over the servers. */
@@ -96,11 +106,16 @@ final class Calls implements AutoCloseable {
                 Server server = round.get(i);
                 try {
                     int left = round.size() - i;
-                    Reply reply = send(request, server, left);
+                    Response response = send(request, server, left, late);
+                    Reply reply = response.reply();
+                    // A server whose response was late is not tried first again.
+                    boolean overtaken = !response.from().equals(server);
                     if (isForbidden(reply)) {
-                        forbidden(reply, server, left);
+                        forbidden(reply, response.from(), left);
                     } else if (settles(reply)) {
-                        servers.answered(server);
+                        if (!overtaken) {
+                            servers.answered(server);
+                        }
                         return Optional.of(reply.doubtful(doubt.isRaised()));
                     }
                     servers.failed(server);
@@ -124,30 +139,34 @@ final class Calls implements AutoCloseable {
 
         /** What a server said tells more than that the time ran out over the next try. */
         private void remember(Exception failure) {
-            boolean ranOut = failure instanceof TimeoutException && deadline.passed();
-            if (!ranOut || last instanceof TimeoutException) {
-                last = failure;
+            boolean timedOut = failure instanceof TimeoutException;
+            if (!(timedOut && deadline.passed()) || last instanceof TimeoutException) {
+                last = timedOut ? new TimeoutException("request timed out") : failure;
             }
         }
 
-        private Reply send(ApiRequest request, Server server, int left)
+        private Response send(
+                ApiRequest request, Server server, int left, LateResponse<Response> earlier)
                 throws ExecutionException, TimeoutException {
             int tries = Math.max(left, TRIES_OF_ONE);
             long remaining = deadline.remainingNanos();
-            long share = Math.min(remaining, Math.max(SMALLEST_SHARE, remaining / tries));
+            long least = Math.max(SMALLEST_SHARE, responseTimes.timeoutNanos(request.writes()));
+            long share = Math.min(remaining, Math.max(least, remaining / tries));
             long until = System.nanoTime() + share + GRACE;
             // Credentials that changed are read first, which takes from the share.
-            Wire.Sent<Reply> sent = wire.send(server, request, share);
+            Wire.Sent<Reply> sent =
+                    wire.send(server, request, earlier.isPending() ? share : remaining);
             try {
                 long patience = Math.max(0, until - System.nanoTime());
-                return sent.answer().get(patience, TimeUnit.NANOSECONDS);
+                return earlier.await(
+                        sent.answer().thenApply(reply -> new Response(server, reply)),
+                        sent.giveUp(),
+                        patience);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 doubt.raiseIf(request.writes());
                 throw new DcsException.NotApplied(
                         "could not " + request.what() + ": interrupted", e);
-            } finally {
-                sent.giveUp().run();
             }
         }
 
@@ -195,7 +214,9 @@ final class Calls implements AutoCloseable {
 
         private boolean isReady(Server server, int left) {
             try {
-                return !timeIsUp() && send(ApiRequest.readiness(), server, left).good();
+                LateResponse<Response> none = new LateResponse<>(deadline, nanos -> {});
+                return !timeIsUp()
+                        && send(ApiRequest.readiness(), server, left, none).reply().good();
             } catch (ExecutionException | TimeoutException e) {
                 LOG.debug("could not check whether {} is ready: {}", server, Failure.text(e));
                 return false;

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.backend.Doubt;
+import io.matriarch.backend.ResponseTime;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
@@ -17,7 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the calls of this backend end by their deadlines. A call is one or several rounds; a round
- * that got no answer is begun anew, on another server if there are several, while there is time.
+ * that got no answer is begun anew, on another server if there are several, while there is time. A
+ * round goes on as long as responses arrive. The connection is closed when it has been silent for a
+ * share of the deadline, and for twice as long as the last commit took.
  */
 final class Calls {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
@@ -30,14 +33,22 @@ final class Calls {
      */
     private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(50);
 
+    /** Silence counts as a response time of at most this. */
+    private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(3);
+
     private final Sessions sessions;
     private final Ticker ticker;
+    private final ResponseTime commitTime;
     private final int servers;
     private final String section;
 
-    Calls(Sessions sessions, Ticker ticker, int servers, String section) {
+    /** Whether this client has changed servers since commits were last fast. */
+    private volatile boolean triedAnother;
+
+    Calls(Sessions sessions, Ticker ticker, ResponseTime commitTime, int servers, String section) {
         this.sessions = sessions;
         this.ticker = ticker;
+        this.commitTime = commitTime;
         this.servers = servers;
         this.section = section;
     }
@@ -47,17 +58,15 @@ final class Calls {
         private final String what;
         private final Live live;
         private final Deadline deadline;
-        private final long begunAt = ticker.nanos();
 
-        /** In less time a healthy server may be silent, too. */
-        private final boolean patient;
+        /** The nanoseconds that were left when the round began. */
+        private final long budget;
 
-        private Round(String what, Live live, Deadline whole) {
+        private Round(String what, Live live, Deadline deadline) {
             this.what = what;
             this.live = live;
-            this.deadline = share(whole);
-            // The share may be exactly the least, and has begun to pass.
-            this.patient = whole.remaining().compareTo(LEAST) >= 0;
+            this.deadline = deadline;
+            this.budget = deadline.remainingNanos();
         }
 
         Live live() {
@@ -86,19 +95,54 @@ final class Calls {
         }
 
         private <T> T waited(CompletableFuture<T> reply) {
-            try {
-                return reply.get(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
-                if (patient && live.silentSince(begunAt)) {
-                    live.handle().reconnect();
+            while (true) {
+                long wait = Math.min(deadline.remainingNanos(), silence() - live.silentNanos());
+                try {
+                    return reply.get(Math.max(0, wait), TimeUnit.NANOSECONDS);
+                } catch (TimeoutException e) {
+                    endIfTimedOut();
+                } catch (ExecutionException e) {
+                    throw new Lost(e.getCause().getMessage());
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new Lost("interrupted");
                 }
-                throw new Lost("request timed out");
-            } catch (ExecutionException e) {
-                throw new Lost(e.getCause().getMessage());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new Lost("interrupted");
             }
+        }
+
+        /** How long the server may be silent, in nanoseconds. */
+        private long silence() {
+            long share = Math.max(LEAST.toNanos(), budget / servers);
+            return Math.max(share, commitTime.timeoutNanos());
+        }
+
+        private void endIfTimedOut() {
+            long silent = live.silentNanos();
+            if (silent >= silence()) {
+                // The next server gets twice as long, in case they are all slow.
+                commitTime.record(Math.min(silent, LONGEST_BACKOFF.toNanos()));
+                leave();
+            } else if (deadline.passed()) {
+                leaveIfSlow();
+            } else {
+                return;
+            }
+            throw new Lost("request timed out");
+        }
+
+        /** Another server is tried once if this one responds, but too slowly for the deadline. */
+        private void leaveIfSlow() {
+            boolean slow = commitTime.timeoutNanos() > LEAST.toNanos();
+            if (!slow) {
+                triedAnother = false;
+            } else if (servers > 1 && !triedAnother && deadline.remainingNanos() < budget / 3) {
+                leave();
+            }
+        }
+
+        private void leave() {
+            triedAnother = true;
+            live.handle().reconnect();
         }
     }
 
@@ -128,7 +172,10 @@ final class Calls {
             }
             long begunAt = ticker.nanos();
             try {
-                return round.apply(new Round(what, live, deadline));
+                Round current = new Round(what, live, deadline);
+                T result = round.apply(current);
+                current.leaveIfSlow();
+                return result;
             } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
                 throw Doubt.told(doubtful, e);
             } catch (Lost e) {
@@ -157,14 +204,6 @@ final class Calls {
     /** For calls that change nothing. */
     <T> T read(String what, Deadline deadline, Function<Round, T> round) {
         return call(what, deadline, () -> false, round);
-    }
-
-    private Deadline share(Deadline deadline) {
-        if (servers == 1) {
-            return deadline;
-        }
-        Duration part = deadline.remaining().dividedBy(servers);
-        return deadline.atMost(part.compareTo(LEAST) > 0 ? part : LEAST);
     }
 
     static DcsException.Misconfigured credentials(String before, String section) {

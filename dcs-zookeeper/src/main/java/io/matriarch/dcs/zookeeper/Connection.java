@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.ResponseTime;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Ticker;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.curator.CuratorZookeeperClient;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 import org.apache.zookeeper.WatchedEvent;
@@ -57,6 +59,7 @@ final class Connection implements AutoCloseable {
     private final Observer observer;
     private final CuratorZookeeperClient curator;
     private final Pings pings;
+    private final ResponseTime commitTime;
     private volatile Optional<Live> live = Optional.empty();
     private volatile Optional<DcsException.Misconfigured> rejected = Optional.empty();
     private final AtomicBoolean refused = new AtomicBoolean();
@@ -72,6 +75,7 @@ final class Connection implements AutoCloseable {
             TlsStores tls,
             Terms terms,
             Pings pings,
+            ResponseTime commitTime,
             Ticker ticker,
             boolean endsSession,
             Observer observer) {
@@ -79,6 +83,7 @@ final class Connection implements AutoCloseable {
         this.tls = tls;
         this.terms = terms;
         this.pings = pings;
+        this.commitTime = commitTime;
         this.ticker = ticker;
         this.endsSession = endsSession;
         this.observer = observer;
@@ -171,7 +176,11 @@ final class Connection implements AutoCloseable {
             throws Exception {
         Line line = new Line(curatorsWatcher);
         ZKClientConfig config = tls.config();
-        line.hosts = hosts(terms, config);
+        line.hosts =
+                hosts(
+                        terms,
+                        config,
+                        timeout -> line.handle.thenAccept(it -> it.connectTimeout(timeout)));
         Handle handle = new Handle(connectString, millis, line, line.hosts, config, endsSession);
         line.handle.complete(handle);
         for (Map.Entry<String, String> auth : settings.auths().entrySet()) {
@@ -180,14 +189,15 @@ final class Connection implements AutoCloseable {
         return handle;
     }
 
-    private Hosts hosts(Terms asked, ZKClientConfig config) {
+    private Hosts hosts(Terms asked, ZKClientConfig config, Consumer<Duration> connectTimeout) {
         return new Hosts(
                 settings.hosts(),
                 asked,
                 ticker,
                 (server, again) -> tls.beforeAttempt(config, server, again),
                 server -> Hosts.isAway(server, settings.tls().isPresent()),
-                Nap::skip);
+                Nap::skip,
+                connectTimeout);
     }
 
     /** What happens to one handle. */
@@ -229,7 +239,8 @@ final class Connection implements AutoCloseable {
                             ticker,
                             granted,
                             hosts.attemptAt(),
-                            () -> pings.within(time).toNanos());
+                            () -> pings.within(time).toNanos(),
+                            commitTime);
             boolean newSession = !before;
             before = true;
             rejected = Optional.empty();
@@ -257,7 +268,7 @@ final class Connection implements AutoCloseable {
                     servers(),
                     Math.toIntExact(brief.session().toMillis()),
                     watcher,
-                    hosts(brief, config),
+                    hosts(brief, config, timeout -> {}),
                     config,
                     true);
         }

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.zookeeper.client.HostProvider;
 
@@ -29,6 +30,9 @@ import org.apache.zookeeper.client.HostProvider;
  * that are there and fail, which may be overloaded, are tried at the library's own pace. An attempt
  * that took long, as one at a silent server does, has kept that pace by itself: the next few follow
  * at once. A server that goes on after silence may hang up on a session that it is about to end.
+ *
+ * <p>If attempts time out at a majority of the servers in a row, the ensemble may be slow rather
+ * than frozen. Each further attempt then gets twice the time, up to {@link #LONGEST_ATTEMPT}.
  */
 final class Hosts implements HostProvider {
     /** A second of them. Then the library looks whether it was closed, and tries for itself. */
@@ -36,6 +40,9 @@ final class Hosts implements HostProvider {
 
     /** A server that has just come back may fail once or twice more. */
     static final int HURRIED = 3;
+
+    /** Enough for a new session when its commit takes 3 s. */
+    static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(4);
 
     /** An attempt of this length has kept the library's pace. */
     private static final Duration PACE = Nap.LONGEST.dividedBy(2);
@@ -58,6 +65,10 @@ final class Hosts implements HostProvider {
     private final Attempts attempts;
     private final Predicate<InetSocketAddress> away;
     private final Runnable hurry;
+    private final Duration usualTimeout;
+    private final Consumer<Duration> setTimeout;
+    private Duration timeout;
+    private int timeouts;
     private int hurried;
     private int sinceSlow = HURRIED;
     private boolean begun;
@@ -72,7 +83,8 @@ final class Hosts implements HostProvider {
             Ticker ticker,
             Attempts attempts,
             Predicate<InetSocketAddress> away,
-            Runnable hurry) {
+            Runnable hurry,
+            Consumer<Duration> setTimeout) {
         this.servers = new ArrayList<>(servers);
         Collections.shuffle(this.servers);
         this.toldSize =
@@ -85,6 +97,9 @@ final class Hosts implements HostProvider {
         this.attempts = attempts;
         this.away = away;
         this.hurry = hurry;
+        this.usualTimeout = terms.session().dividedBy(toldSize);
+        this.timeout = usualTimeout;
+        this.setTimeout = setTimeout;
         this.attemptAt = ticker.nanos();
     }
 
@@ -102,6 +117,10 @@ final class Hosts implements HostProvider {
     @Override
     public InetSocketAddress next(long pauseMillis) {
         boolean failed = sinceConnected > 0;
+        // After the library's sleep, the duration says nothing about the attempt.
+        if (failed && !naps) {
+            adjustTimeout(Duration.ofNanos(ticker.nanos() - attemptAt));
+        }
         boolean slow =
                 ticker.nanos() - attemptAt >= (naps ? PACE.plus(Nap.LONGEST) : PACE).toNanos();
         sinceSlow = slow ? 0 : Math.min(sinceSlow + 1, HURRIED);
@@ -119,6 +138,19 @@ final class Hosts implements HostProvider {
         hurried = Math.max(0, hurried - 1);
         attemptAt = ticker.nanos();
         return found;
+    }
+
+    private void adjustTimeout(Duration lastAttempt) {
+        boolean timedOut = lastAttempt.compareTo(timeout.dividedBy(2)) > 0;
+        timeouts = timedOut ? timeouts + 1 : 0;
+        Duration wanted = usualTimeout;
+        if (timeouts > servers.size() / 2 && usualTimeout.compareTo(LONGEST_ATTEMPT) < 0) {
+            wanted = Collections.min(List.of(timeout.multipliedBy(2), LONGEST_ATTEMPT));
+        }
+        if (!wanted.equals(timeout)) {
+            timeout = wanted;
+            setTimeout.accept(timeout);
+        }
     }
 
     private boolean hurries() {
@@ -182,6 +214,9 @@ final class Hosts implements HostProvider {
     public void onConnected() {
         sinceConnected = 0;
         hurried = 0;
+        timeouts = 0;
+        // The library resets its own value likewise.
+        timeout = usualTimeout;
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.ResponseTime;
 import io.matriarch.spi.Ticker;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
@@ -41,25 +41,32 @@ final class Live {
     private final long sessionNanos;
     private final LongSupplier pingNanos;
     private final Arrivals arrivals;
-    private final AtomicLong answeredAt;
+    private final ResponseTime commitTime;
+
+    /** Requests without a response. Guarded by this object, as is {@link #silentSince}. */
+    private int pending;
+
+    private long silentSince;
 
     /**
      * @param establishedAt a moment before the connection was asked for
      * @param pingNanos in which the ensemble's leader surely sends a ping
+     * @param commitTime receives the response time of each barrier
      */
     Live(
             Handle handle,
             Ticker ticker,
             long sessionNanos,
             long establishedAt,
-            LongSupplier pingNanos) {
+            LongSupplier pingNanos,
+            ResponseTime commitTime) {
         this.handle = handle;
         this.ticker = ticker;
         this.session = handle.getSessionId();
         this.sessionNanos = sessionNanos;
         this.pingNanos = pingNanos;
         this.arrivals = new Arrivals(establishedAt, pingNanos);
-        this.answeredAt = new AtomicLong(establishedAt);
+        this.commitTime = commitTime;
     }
 
     long session() {
@@ -80,9 +87,20 @@ final class Live {
         return handle;
     }
 
-    /** Whether nothing came back since an instant. */
-    boolean silentSince(long instant) {
-        return answeredAt.get() - instant < 0;
+    /** How long requests have been waiting without any response; zero if none is waiting. */
+    synchronized long silentNanos() {
+        return pending == 0 ? 0 : ticker.nanos() - silentSince;
+    }
+
+    private synchronized void sent() {
+        if (pending++ == 0) {
+            silentSince = ticker.nanos();
+        }
+    }
+
+    private synchronized void received() {
+        pending--;
+        silentSince = ticker.nanos();
     }
 
     CompletableFuture<Answer<Stored>> get(String path) {
@@ -119,6 +137,7 @@ final class Live {
                     // Before the reply is passed on: a write that follows it can count on it.
                     if (CARRIED_OUT.contains(Code.get(rc))) {
                         arrivals.passed(call.sentAt, ticker.nanos());
+                        commitTime.record(ticker.nanos() - call.sentAt);
                     }
                     call.answered(rc, results);
                 },
@@ -181,13 +200,17 @@ final class Live {
         private final long arrivedAt = arrivals.provenByNextWrite();
         private final CompletableFuture<Answer<T>> reply = new CompletableFuture<>();
 
+        Call() {
+            sent();
+        }
+
         void answered(int rc, T value) {
+            received();
             Code code = Code.get(rc);
             if (code == null || NO_ANSWER.contains(code)) {
                 reply.completeExceptionally(
                         new Lost(code == null ? "error " + rc : ErrorCodes.text(code)));
             } else {
-                answeredAt.accumulateAndGet(ticker.nanos(), (a, b) -> a - b > 0 ? a : b);
                 reply.complete(new Answer<>(code, value, sentAt, arrivedAt));
             }
         }

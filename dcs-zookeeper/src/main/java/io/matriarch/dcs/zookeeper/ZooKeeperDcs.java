@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.ResponseTime;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsListener;
@@ -57,6 +58,7 @@ final class ZooKeeperDcs implements Dcs {
         this.tls = new TlsStores(section);
         this.versions = new Versions(section, tls);
         Observing observing = new Observing(watch);
+        ResponseTime commitTime = new ResponseTime(ticker);
         this.sessions =
                 new Sessions(
                         terms ->
@@ -65,12 +67,13 @@ final class ZooKeeperDcs implements Dcs {
                                         tls,
                                         terms,
                                         pings,
+                                        commitTime,
                                         ticker,
                                         config.member().isEmpty(),
                                         observing),
                         terms(config.settings()));
         observing.sessions = sessions;
-        this.calls = new Calls(sessions, ticker, servers, section.section());
+        this.calls = new Calls(sessions, ticker, commitTime, servers, section.section());
         Folders folders = new Folders(section.acl());
         Seen seen = new Seen();
         this.entries = new Entries(paths, calls, folders, seen);

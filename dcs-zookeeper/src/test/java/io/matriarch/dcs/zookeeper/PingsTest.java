@@ -2,6 +2,7 @@ package io.matriarch.dcs.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.backend.ResponseTime;
 import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Section;
 import java.time.Duration;
@@ -52,7 +53,14 @@ class PingsTest {
         try (Pings pings = new Pings();
                 Connection connection =
                         new Connection(
-                                settings, tls, terms, pings, Opening.TICKER, false, UNHEARD)) {
+                                settings,
+                                tls,
+                                terms,
+                                pings,
+                                new ResponseTime(Opening.TICKER),
+                                Opening.TICKER,
+                                false,
+                                UNHEARD)) {
             Duration unknown = pings.within(TTL);
             connection.start();
             connection.revive();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -15,6 +17,7 @@ class ReturnTest {
     private final AtomicInteger knocks = new AtomicInteger();
     private final AtomicInteger hurries = new AtomicInteger();
     private final AtomicLong now = new AtomicLong();
+    private final List<Long> timeouts = new ArrayList<>();
 
     /** Three servers that nobody connects to, after a first attempt, which knocks nowhere. */
     private Hosts hosts(Predicate<InetSocketAddress> away) {
@@ -30,10 +33,24 @@ class ReturnTest {
                             knocks.incrementAndGet();
                             return away.test(server);
                         },
-                        hurries::incrementAndGet);
+                        hurries::incrementAndGet,
+                        timeout -> timeouts.add(timeout.toSeconds()));
         hosts.next(0);
         assertThat(knocks).hasValue(0);
         return hosts;
+    }
+
+    @Test
+    void attemptsGetLongerOnlyAfterAMajorityHasTimedOut() {
+        Hosts hosts = hosts(server -> false);
+        now.addAndGet(Duration.ofSeconds(1).toNanos());
+        hosts.next(0);
+        assertThat(timeouts).isEmpty();
+        for (int seconds : List.of(1, 2, 4, 0)) {
+            now.addAndGet(Duration.ofSeconds(seconds).toNanos());
+            hosts.next(0);
+        }
+        assertThat(timeouts).containsExactly(2L, 4L, 1L);
     }
 
     @Test

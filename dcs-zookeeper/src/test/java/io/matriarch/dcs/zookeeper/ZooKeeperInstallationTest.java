@@ -2,6 +2,7 @@ package io.matriarch.dcs.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.backend.ResponseTime;
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.tls.LoopbackCertificates;
 import io.matriarch.spi.Dcs;
@@ -138,6 +139,14 @@ class ZooKeeperInstallationTest {
                 };
         Connection.Terms terms =
                 new Connection.Terms(Duration.ofSeconds(60), Duration.ofSeconds(10));
-        return new Connection(settings, stores, terms, pings, Opening.TICKER, true, observer);
+        return new Connection(
+                settings,
+                stores,
+                terms,
+                pings,
+                new ResponseTime(Opening.TICKER),
+                Opening.TICKER,
+                true,
+                observer);
     }
 }
