@@ -34,11 +34,14 @@ final class FlushTimes {
     /** The longest flush of each finished period, the latest first. */
     private final Write[] periods = new Write[PERIODS];
 
+    private final RecentFlushes recent = new RecentFlushes();
+
     private Write longest = Write.NONE;
     private LongSupplier flushedIndex = () -> Long.MAX_VALUE;
     private long index;
     private long startedAt;
     private boolean polling;
+    private boolean hasStarted;
 
     /** The flush index at the end of the last period, if appended entries were waiting then. */
     private OptionalLong waitingAfter = OptionalLong.empty();
@@ -56,8 +59,10 @@ final class FlushTimes {
     }
 
     synchronized void started(long lastIndex) {
+        recent.started();
         index = lastIndex;
         startedAt = nanos.getAsLong();
+        hasStarted = true;
         if (!polling) {
             polling = true;
             timer.execute(this::poll);
@@ -80,6 +85,7 @@ final class FlushTimes {
     private Write measure() {
         long now = nanos.getAsLong();
         Write running = isFlushing() ? new Write(startedAt, now - startedAt) : Write.NONE;
+        recent.lasted(running.length());
         if (waitingAfter.equals(OptionalLong.of(flushedIndex.getAsLong()))) {
             running = running.longer(new Write(waitingSince, now - waitingSince));
         }
@@ -101,9 +107,13 @@ final class FlushTimes {
             waitingSince = nanos.getAsLong();
         }
         measure();
-        System.arraycopy(periods, 0, periods, 1, PERIODS - 1);
-        periods[0] = longest;
+        // A period without a write says nothing about the disk.
+        if (hasStarted || longest != Write.NONE) {
+            System.arraycopy(periods, 0, periods, 1, PERIODS - 1);
+            periods[0] = longest;
+        }
         longest = Write.NONE;
+        hasStarted = false;
     }
 
     /**
@@ -117,6 +127,11 @@ final class FlushTimes {
                         .mapToLong(limit -> limit.toNanos() - running)
                         .filter(left -> left > 0)
                         .reduce(usual.toNanos(), Math::min));
+    }
+
+    /** See {@link RecentFlushes#typical}. */
+    synchronized Duration typical() {
+        return recent.typical(measure().length());
     }
 
     /** The longest recent write, including a running one. */
