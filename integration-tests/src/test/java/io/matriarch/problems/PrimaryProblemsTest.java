@@ -66,7 +66,7 @@ class PrimaryProblemsTest {
 
         assertThat(operator.awaitFirst(replica, "no_primary"))
                 .contains(primary.name() + " still holds the leader lease")
-                .containsPattern("takes over when the lease expires, within \\d+ s")
+                .containsPattern("takes? over when the lease expires")
                 .doesNotContain("failed now", "has been the leader since");
         ToolRun check = operator.check();
         assertThat(check.code()).as(check.output()).isEqualTo(2);

@@ -16,6 +16,7 @@ import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.monitor.HealthProbes;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.server.LocalPostgresSetup;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ public final class LocalPostgres {
     }
 
     /** See {@link Diagnostics#diagnose}. */
-    public void diagnose(Consumer<ServerDiagnostics> to) {
+    public void diagnose(List<Path> directories, Consumer<ServerDiagnostics> to) {
         List<Fault> slots =
                 parts
                         .slotExecutor
@@ -85,7 +86,8 @@ public final class LocalPostgres {
                         .filter(any -> parts.lifecycle.role() == Role.PRIMARY)
                         .stream()
                         .toList();
-        parts.diagnostics.diagnose(parts.archive.gap(), found -> to.accept(found.plus(slots)));
+        parts.diagnostics.diagnose(
+                parts.archive.gap(), directories, found -> to.accept(found.plus(slots)));
     }
 
     /**

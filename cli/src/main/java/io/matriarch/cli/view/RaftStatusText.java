@@ -10,8 +10,9 @@ import java.util.Map;
 
 /** The output of {@code raft status}. */
 public record RaftStatusText(Status status) {
+    /** A new column goes to the end, because scripts select the fields of TSV by position. */
     private static final List<String> COLUMNS =
-            List.of("Address", "Voter", "State", "Commit index", "Error");
+            List.of("Address", "Voter", "State", "Commit index", "Error", "Flush ms");
 
     public void print(Console console, Format format) {
         List<Map<String, Object>> rows = status.members().stream().map(this::row).toList();
@@ -26,16 +27,24 @@ public record RaftStatusText(Status status) {
     private Map<String, Object> row(Member member) {
         String voter = member.voter() ? "yes" : "no";
         return Map.of(
-                "Address", member.address(),
-                "Voter", status.votersKnown() ? voter : "unknown",
-                "State", member.state(),
-                "Commit index", member.commitIndex() < 0 ? "" : member.commitIndex(),
-                "Error", member.error());
+                "Address",
+                member.address(),
+                "Voter",
+                status.votersKnown() ? voter : "unknown",
+                "State",
+                member.state(),
+                "Commit index",
+                member.commitIndex() < 0 ? "" : member.commitIndex(),
+                "Error",
+                member.error(),
+                "Flush ms",
+                member.flushMillis() < 0 ? "" : member.flushMillis());
     }
 
     private void printBox(Console console, List<Map<String, Object>> rows) {
         boolean errors = status.members().stream().anyMatch(member -> !member.error().isEmpty());
-        List<String> columns = errors ? COLUMNS : COLUMNS.subList(0, COLUMNS.size() - 1);
+        List<String> columns =
+                COLUMNS.stream().filter(name -> errors || !name.equals("Error")).toList();
         console.line(new RowPrinter(columns, rows).box(" Embedded Raft "));
         if (status.votersKnown()) {
             String origin =

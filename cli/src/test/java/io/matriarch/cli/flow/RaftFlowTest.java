@@ -45,6 +45,8 @@ class RaftFlowTest {
                         false,
                         "state",
                         "unreachable",
+                        "flush_ms",
+                        900L,
                         "commit_index",
                         -1L,
                         "error",
@@ -82,6 +84,7 @@ class RaftFlowTest {
     void statusFailsWithoutAQuorumAndNamesTheRemedy() {
         assertThat(flow("").status()).isEqualTo(Verdict.FAULTY);
         assertThat(output.toString(UTF_8))
+                .containsPattern("(?s)Flush ms.* 900 ")
                 .contains("connection refused", "Quorum: no; 2 of 3 voters", "raft recover");
     }
 

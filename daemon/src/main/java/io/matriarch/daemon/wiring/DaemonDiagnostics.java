@@ -9,6 +9,7 @@ import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,7 +23,9 @@ final class DaemonDiagnostics implements DiagnosticsPort {
     private final Supplier<List<Fault>> poolers;
     private final CertificateMonitor certificates;
     private final DcsProbe probe;
+    private final CpuMonitor cpu = new CpuMonitor(Path.of("/"));
     private final boolean raftVoter;
+    private final List<Path> raftDirectory;
 
     DaemonDiagnostics(
             LocalPostgres postgres,
@@ -41,6 +44,10 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         this.certificates = certificates;
         this.probe = new DcsProbe(dcs, embedded, ticker);
         this.raftVoter = embedded && section.text("self_addr").isPresent();
+        this.raftDirectory =
+                raftVoter
+                        ? List.of(Path.of(section.text("data_dir").orElse("")).toAbsolutePath())
+                        : List.of();
     }
 
     @Override
@@ -50,7 +57,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         local.reloadError()
                 .map(place -> "error in the configuration: " + place)
                 .ifPresent(error -> faults.add(Fault.of(Fault.Kind.MEMBER_FILE, error)));
-        postgres.diagnose(server -> to.accept(server.plus(faults)));
+        postgres.diagnose(raftDirectory, server -> to.accept(server.plus(faults)));
     }
 
     @Override
@@ -65,6 +72,6 @@ final class DaemonDiagnostics implements DiagnosticsPort {
 
     @Override
     public void diagnoseDcs(Consumer<DcsDiagnosis> to) {
-        probe.diagnose(to);
+        probe.diagnose(found -> to.accept(found.withCpuShortage(cpu.shortage())));
     }
 }

@@ -10,6 +10,7 @@ import io.matriarch.spi.StoreReport;
 import io.matriarch.spi.Ticker;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,7 +45,10 @@ class DcsProbeTest {
                         State.UNREACHABLE,
                         "a:1: refused",
                         true,
-                        List.of(StoreReport.Server.silent("a:1", "refused")));
+                        List.of(StoreReport.Server.silent("a:1", "refused")),
+                        List.of(),
+                        List.of(),
+                        Optional.empty());
         assertThat(diagnose(probe)).isEqualTo(expected);
         assertThat(diagnose(probe)).isEqualTo(expected);
     }

@@ -82,7 +82,8 @@ final class AdminCalls {
         List<String> lines = response.lines().toList();
         newest.offer(GroupIdentity.parse(lines.get(0)));
         return new Probe(
-                Release.CURRENT, lines.stream().skip(1).findFirst().map(VoterReport::decode));
+                Release.CURRENT,
+                lines.stream().filter(VoterReport::isEncoded).findFirst().map(VoterReport::decode));
     }
 
     private static Release release(Address member, Throwable failure) {

@@ -4,6 +4,7 @@ import io.matriarch.dcs.raft.MemberSurvey.Response;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Section;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +86,8 @@ final class AdminRequests {
                 state,
                 "commit_index",
                 member.commitIndex(),
+                "flush_ms",
+                member.flushTime().map(Duration::toMillis).orElse(-1L),
                 "error",
                 member.isRunning() && member.info().isEmpty() ? "" : member.error());
     }

@@ -36,13 +36,21 @@ import org.slf4j.LoggerFactory;
 final class MemberSurvey {
     private static final Logger LOG = LoggerFactory.getLogger(MemberSurvey.class);
 
+    /** A takeover needs several commits in a row, and each can wait for such a flush. */
+    private static final Duration SLOW_FLUSH = Duration.ofMillis(250);
+
     /**
      * The response of one member.
      *
      * @param info empty if the member did not respond, or is in no Raft group
      * @param error why {@code info} is empty, or {@link #ONLY_FORWARDED}, or else empty text
+     * @param report empty unless the member responded directly
      */
-    record Response(Address address, Optional<GroupInfoReply> info, String error) {
+    record Response(
+            Address address,
+            Optional<GroupInfoReply> info,
+            String error,
+            Optional<VoterReport> report) {
         private static final String NOT_JOINED = "the member has not joined the Raft group";
         private static final String ONLY_FORWARDED = "responds only through another voter";
 
@@ -59,7 +67,11 @@ final class MemberSurvey {
         }
 
         static Response failed(Address address, String error) {
-            return new Response(address, Optional.empty(), error);
+            return new Response(address, Optional.empty(), error, Optional.empty());
+        }
+
+        Optional<Duration> flushTime() {
+            return report.flatMap(VoterReport::typicalFlush);
         }
 
         /** The voters that this member knows, including those that a change is removing. */
@@ -202,7 +214,8 @@ final class MemberSurvey {
                                     new Response(
                                             direct.address(),
                                             Optional.of(info),
-                                            Response.ONLY_FORWARDED))
+                                            Response.ONLY_FORWARDED,
+                                            Optional.empty()))
                     .orElse(direct);
         } catch (IOException e) {
             LOG.debug("could not ask Raft leader {} through {}", leader, route.member(), e);
@@ -222,9 +235,14 @@ final class MemberSurvey {
 
     private static Response ask(Wire wire, Address member, Deadline deadline) {
         try {
-            wire.admin().identify(member, deadline.remaining()).join();
+            Optional<VoterReport> report =
+                    wire.admin().probe(member, true, deadline.remaining()).join().report();
+            if (deadline.passed()) {
+                // Another call could only open a connection, and fail.
+                return Response.failed(member, CallFailures.TIMED_OUT);
+            }
             Optional<GroupInfoReply> info = wire.admin().info(member, deadline.remaining());
-            return new Response(member, info, info.isPresent() ? "" : Response.NOT_JOINED);
+            return new Response(member, info, info.isPresent() ? "" : Response.NOT_JOINED, report);
         } catch (IOException e) {
             String error = e.getMessage().replace(member + ": ", "");
             return Response.failed(
@@ -291,7 +309,38 @@ final class MemberSurvey {
                                                 + " remove it from the section");
         return new StoreReport(
                 voters().stream().map(voter -> server(voter, quorum)).toList(),
-                Stream.concat(blocked, withoutVote).toList());
+                Stream.of(
+                                blocked,
+                                withoutVote,
+                                voters().stream().flatMap(MemberSurvey::diskProblems))
+                        .flatMap(problems -> problems)
+                        .toList());
+    }
+
+    /**
+     * The daemon's {@code DcsServers} recognizes these by "slow disk" and "nearly full disk", and
+     * takes the text before the semicolon as the evidence.
+     */
+    static Stream<String> diskProblems(Response voter) {
+        Optional<String> slow =
+                voter.flushTime()
+                        .filter(time -> time.compareTo(SLOW_FLUSH) >= 0)
+                        .map(
+                                time ->
+                                        "Raft voter %s has a slow disk: a flush of its log takes %d ms; move its raft.data_dir to a faster disk"
+                                                .formatted(voter.address(), time.toMillis()));
+        Optional<String> full =
+                voter.report()
+                        .flatMap(VoterReport::space)
+                        .filter(VoterReport.Space::isNearlyFull)
+                        .map(
+                                space ->
+                                        "witness %s has a nearly full disk: its raft.data_dir has %d MB of %d MB free; enlarge the file system or delete other files"
+                                                .formatted(
+                                                        voter.address(),
+                                                        space.free() >> 20,
+                                                        space.total() >> 20));
+        return Stream.concat(slow.stream(), full.stream());
     }
 
     /** A member has the version of its daemon, so none is reported. */

@@ -35,6 +35,7 @@ public final class RaftAdministration {
      *
      * @param healthy it votes, responds and has a leader
      * @param commitIndex negative if unknown
+     * @param flushMillis how long a flush of its Raft log usually takes; negative if unknown
      * @param error why it does not respond directly; else empty text
      */
     public record Member(
@@ -43,6 +44,7 @@ public final class RaftAdministration {
             boolean healthy,
             String state,
             long commitIndex,
+            long flushMillis,
             String error) {
         /** Whether the member may be running although it has not responded. */
         public boolean timedOut() {
@@ -103,6 +105,7 @@ public final class RaftAdministration {
                 (Boolean) fields.get("healthy"),
                 (String) fields.get("state"),
                 (Long) fields.get("commit_index"),
+                (Long) fields.get("flush_ms"),
                 (String) fields.get("error"));
     }
 

@@ -17,6 +17,9 @@ public interface DiagnosticsPort {
     /** Whether this daemon is also a server of the DCS, so that its loss affects the quorum. */
     boolean isRaftVoter();
 
-    /** Asks the DCS servers. Called only while DCS requests fail, or on a Raft voter. */
+    /**
+     * Asks the DCS servers, and checks the CPU. Called only while DCS requests fail, or on a Raft
+     * voter.
+     */
     void diagnoseDcs(Consumer<DcsDiagnosis> to);
 }

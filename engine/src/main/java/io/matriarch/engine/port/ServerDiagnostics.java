@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param waitingCommits commits wait for a synchronous standby
  * @param shutdownBlocker what a shutdown in progress is waiting for
  * @param unprotected why the guardian does not protect a primary that it should protect
- * @param disks the file systems of the data directory, the WAL and the tablespaces, each once
+ * @param disks the file systems of the data directory, the WAL, the tablespaces and the Raft log,
+ *     each once
  * @param discarded the records of discarded commits that the operator has not reviewed
  * @param faults at most one of each kind
  */
@@ -129,7 +130,7 @@ public record ServerDiagnostics(
     /**
      * A file system.
      *
-     * @param directory a directory of PostgreSQL on it
+     * @param directory a directory of this member on it
      * @param availableBytes what PostgreSQL's operating system user can still write
      */
     public record Disk(String directory, long totalBytes, long availableBytes) {}

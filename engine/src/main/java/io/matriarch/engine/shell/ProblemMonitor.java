@@ -6,6 +6,7 @@ import io.matriarch.engine.decide.problems.Problems;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
 import io.matriarch.engine.port.ObservationPort;
@@ -32,6 +33,7 @@ final class ProblemMonitor {
 
     private static final Duration HEALTHY_INTERVAL = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Duration IDLE_DCS_INTERVAL = Duration.ofSeconds(30);
     private static final Duration LEADER_SURVEY_INTERVAL = Duration.ofMinutes(1);
 
     /** After a change, so that a switchover is over before the check competes for the CPU. */
@@ -153,16 +155,30 @@ final class ProblemMonitor {
 
     private void diagnose(DiagnosticsPort port, Situation s, Survey survey) {
         port.diagnoseServer(survey.await(found -> server = found));
-        boolean failing = Problems.isDcsFailing(s, dcsFacts());
-        Duration interval = failing ? INTERVAL : HEALTHY_INTERVAL;
-        if (!failing && !(s.named() && port.isRaftVoter())) {
+        boolean failing =
+                Problems.isDcsFailing(s, dcsFacts()) || dcsErrors.write().get().isPresent();
+        boolean watchesVoters =
+                port.isRaftVoter() && (s.named() || tracker.has(ProblemCode.NO_PRIMARY));
+        if (!failing && !watchesVoters) {
             dcs = DcsDiagnosis.UNKNOWN;
             dcsAskedAt = OptionalLong.empty();
-        } else if (!s.isWithin(dcsAskedAt, interval)) {
+        } else if (!s.isWithin(dcsAskedAt, dcsInterval(failing))) {
             // Clients of the REST API must not be able to multiply the load on the DCS.
             dcsAskedAt = OptionalLong.of(s.now());
             port.diagnoseDcs(survey.await(found -> dcs = found));
         }
+    }
+
+    /** A daemon that is short of CPU time must not spend it on asking why. */
+    private Duration dcsInterval(boolean failing) {
+        if (failing) {
+            return dcs.cpuShortage().isPresent() ? HEALTHY_INTERVAL : INTERVAL;
+        }
+        return isIdle() && requests.isEmpty() ? IDLE_DCS_INTERVAL : HEALTHY_INTERVAL;
+    }
+
+    private boolean isIdle() {
+        return tracker.isEmpty() && healthy;
     }
 
     private ProblemFacts.Dcs dcsFacts() {
@@ -208,9 +224,11 @@ final class ProblemMonitor {
 
     private void finish(Situation s) {
         checking = false;
-        Duration longest = tracker.isEmpty() && healthy ? HEALTHY_INTERVAL : INTERVAL;
+        Duration longest = isIdle() ? HEALTHY_INTERVAL : INTERVAL;
         Duration loopWait = s.settings().loopWait();
-        checkAfter(loopWait.compareTo(longest) < 0 ? loopWait : longest);
+        // A short lease lowers loop_wait for the sake of its renewals, not for these checks.
+        boolean followsLoop = !(isIdle() && Problems.hasShortLease(s));
+        checkAfter(followsLoop && loopWait.compareTo(longest) < 0 ? loopWait : longest);
         if (!requests.isEmpty()) {
             check();
         }

@@ -43,6 +43,6 @@ class DcsServersTest {
     /** The client may know only three of five servers. */
     @Test
     void oneHealthyServerShowsThatThereIsAQuorum() {
-        assertThat(diagnose(HEALTHY, DOWN, LEADERLESS).state()).isEqualTo(State.UNKNOWN);
+        assertThat(diagnose(HEALTHY, DOWN, LEADERLESS).state()).isEqualTo(State.QUORUM);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class ProblemMonitorTest implements DiagnosticsPort {
     private final HeldLane lane = new HeldLane();
     private final List<String> calls = new ArrayList<>();
-    private final Situation replica = streaming(Situations.member().ledBy("b").now());
+    private Situation situation = streaming(Situations.member().ledBy("b").now());
     private Optional<String> readError = Optional.empty();
     private int serverChecks;
     private int dcsChecks;
@@ -37,7 +37,7 @@ class ProblemMonitorTest implements DiagnosticsPort {
                     lane,
                     hanging(PeerPort.class),
                     hanging(ObservationPort.class),
-                    () -> Optional.of(with(replica, "now", lane.nanos())),
+                    () -> Optional.of(with(situation, "now", lane.nanos())),
                     new ProblemMonitor.DcsErrors(() -> readError, Optional::empty));
 
     private static Situation streaming(Situation s) {
@@ -93,6 +93,14 @@ class ProblemMonitorTest implements DiagnosticsPort {
         assertThat(calls).isEmpty();
         assertThat(dcsChecks).isZero();
         assertThat(monitor.problems()).isEmpty();
+    }
+
+    @Test
+    void aShortLeaseDoesNotMakeTheChecksOfAnIdleMemberMoreFrequent() {
+        situation = streaming(Situations.member().ledBy("b").configured("short_ttl", 10).now());
+        monitor.start(this);
+        pass(120, () -> {});
+        assertThat(serverChecks).isEqualTo(12);
     }
 
     @Test

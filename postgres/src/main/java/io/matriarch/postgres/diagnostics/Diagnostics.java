@@ -26,6 +26,7 @@ import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.SqlErrors;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,10 +111,14 @@ public final class Diagnostics {
     /**
      * Returns immediately. The result arrives on another thread within two seconds. Some failures
      * are recognized by comparing two calls, so call this at regular intervals.
+     *
+     * @param directories their free space is checked together with that of PostgreSQL's
      */
-    public void diagnose(Optional<ArchiveGap> gap, Consumer<ServerDiagnostics> to) {
+    public void diagnose(
+            Optional<ArchiveGap> gap, List<Path> directories, Consumer<ServerDiagnostics> to) {
         atMost(OBSERVATION_LIMIT, observe())
-                .thenComposeAsync(observed -> atMost(CHECK_LIMIT, startChecks()), threads)
+                .thenComposeAsync(
+                        observed -> atMost(CHECK_LIMIT, startChecks(directories)), threads)
                 .whenCompleteAsync(
                         (checked, failure) -> {
                             if (failure != null) {
@@ -161,7 +166,7 @@ public final class Diagnostics {
         return observation;
     }
 
-    private CompletableFuture<?> startChecks() {
+    private CompletableFuture<?> startChecks(List<Path> directories) {
         Optional<LocalState> state = observations.last();
         Optional<Activity> activity = activity();
         Lsn replayed =
@@ -180,7 +185,7 @@ public final class Diagnostics {
                 faults.start(() -> faultCheck.run(state.flatMap(LocalState::status))),
                 shutdown.start(stopper::blocker),
                 discarded.start(() -> discardedWal.refresh(replayed)),
-                disks.start(() -> DiskSpace.of(installation.get().dataPath())));
+                disks.start(() -> DiskSpace.of(installation.get().dataPath(), directories)));
     }
 
     /** Empty unless the server responded to the last observation. */

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The free space for the data directory, the WAL and the tablespaces. */
+/** The free space for the data directory, the WAL, the tablespaces and other directories. */
 final class DiskSpace {
     private DiskSpace() {}
 
     /** Each file system once, under the first of those directories that is on it. */
-    static List<Disk> of(Path dataDirectory) throws IOException {
+    static List<Disk> of(Path dataDirectory, List<Path> others) throws IOException {
         List<Path> directories = new ArrayList<>();
         directories.add(dataDirectory);
         directories.add(WalDirectory.path(dataDirectory));
@@ -27,6 +27,7 @@ final class DiskSpace {
         } catch (NoSuchFileException e) {
             // The data directory is empty, or a base backup is filling it.
         }
+        directories.addAll(others);
         Map<Object, Disk> byDevice = new LinkedHashMap<>();
         for (Path directory : directories) {
             try {

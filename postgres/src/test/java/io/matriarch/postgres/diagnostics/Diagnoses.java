@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ final class Diagnoses {
     /** The limit is two seconds, with a margin for a loaded machine. */
     static ServerDiagnostics diagnose(Node node) {
         CompletableFuture<ServerDiagnostics> result = new CompletableFuture<>();
-        node.postgres.diagnose(result::complete);
+        node.postgres.diagnose(List.of(), result::complete);
         return result.orTimeout(4, TimeUnit.SECONDS).join();
     }
 

@@ -132,16 +132,20 @@ class DiagnosticsRulesTest {
 
     @Test
     void eachFileSystemIsListedOnce(@TempDir Path data) throws IOException {
-        assertThat(DiskSpace.of(data.resolve("absent"))).isEmpty();
+        assertThat(DiskSpace.of(data.resolve("absent"), List.of())).isEmpty();
 
         Path other = Path.of(data.startsWith("/dev/shm") ? "/var/tmp" : "/dev/shm");
+        assertThat(DiskSpace.of(data, List.of(data, other)))
+                .extracting(Disk::directory)
+                .containsExactly(data.toRealPath().toString(), other.toRealPath().toString());
+
         Files.createDirectory(data.resolve("pg_wal"));
         Path links = Files.createDirectory(data.resolve("pg_tblspc"));
         Files.createSymbolicLink(links.resolve("1"), data.resolve("dropped"));
         Files.createSymbolicLink(links.resolve("2"), other);
         Files.createSymbolicLink(links.resolve("3"), other);
 
-        assertThat(DiskSpace.of(data))
+        assertThat(DiskSpace.of(data, List.of()))
                 .allMatch(disk -> disk.availableBytes() <= disk.totalBytes())
                 .extracting(Disk::directory)
                 .containsExactly(data.toRealPath().toString(), other.toRealPath().toString());

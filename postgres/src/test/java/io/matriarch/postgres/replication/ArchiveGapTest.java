@@ -161,7 +161,7 @@ class ArchiveGapTest {
 
     private Optional<ArchiveGap> gap() {
         CompletableFuture<ServerDiagnostics> diagnostics = new CompletableFuture<>();
-        next.postgres.diagnose(diagnostics::complete);
+        next.postgres.diagnose(List.of(), diagnostics::complete);
         return diagnostics.join().archiveGap();
     }
 

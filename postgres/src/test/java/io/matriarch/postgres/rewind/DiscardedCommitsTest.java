@@ -74,7 +74,7 @@ class DiscardedCommitsTest {
     private static List<DiscardedCommits> records(Node node) {
         CompletableFuture<ServerDiagnostics> result = new CompletableFuture<>();
         node.observe();
-        node.postgres.diagnose(result::complete);
+        node.postgres.diagnose(List.of(), result::complete);
         return result.join().discarded();
     }
 

@@ -146,7 +146,7 @@ class PermanentSlotsTest {
 
     private String faults() {
         CompletableFuture<ServerDiagnostics> result = new CompletableFuture<>();
-        primary.postgres.diagnose(result::complete);
+        primary.postgres.diagnose(List.of(), result::complete);
         return result.join().faults().stream().map(Fault::evidence).collect(Collectors.joining());
     }
 

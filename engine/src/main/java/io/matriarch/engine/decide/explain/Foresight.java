@@ -149,9 +149,7 @@ public final class Foresight {
                                 .filter(reason -> OUT_OF_SIGHT.contains(reason.kind()));
         List<Reason> reasons =
                 new ArrayList<>(unseen.map(List::of).orElseGet(() -> obstacles(name)));
-        if (reasons.stream().noneMatch(reason -> reason.kind() == Kind.STORE)) {
-            dcsObstacle(name).ifPresent(reasons::add);
-        }
+        dcsObstacle(name).ifPresent(obstacle -> addOrAdvise(reasons, obstacle));
         int timeline = timeline(name);
         MemberDefect defect = new MemberDefect(name, problems);
         return new Prospect(
@@ -163,6 +161,19 @@ public final class Foresight {
                         .map(reason -> defect.applyTo(synchronous(name, paused(reason))))
                         .toList(),
                 warning(name, timeline, reasons).or(() -> defect.warning(reasons)));
+    }
+
+    /** The problem has the better remedy, because it tells a slow DCS from one that is down. */
+    private static void addOrAdvise(List<Reason> reasons, Reason obstacle) {
+        if (reasons.stream().noneMatch(reason -> reason.kind() == Kind.STORE)) {
+            reasons.add(obstacle);
+        }
+        reasons.replaceAll(
+                it ->
+                        it.kind() == Kind.STORE
+                                ? new Reason(
+                                        Kind.STORE, it.words(), it.sentence(), obstacle.remedy())
+                                : it);
     }
 
     /** The simulated election assumes that the member can write to the DCS. */

@@ -96,10 +96,17 @@ final class Outlook {
                 + leader
                 + " failed now, "
                 + next
-                + " would take over when the leader lease expires, within "
-                + ttl.toSeconds()
-                + " s (ttl). "
+                + " would take over when the leader lease expires, "
+                + within(ttl.toSeconds() + " s (ttl)")
+                + ". "
                 + lossAtCurrentLag(risk);
+    }
+
+    /** The time of a takeover, which is no upper bound while a Raft voter is slow. */
+    String within(String time) {
+        return has(ProblemCode.RAFT_VOTER_SLOW)
+                ? "perhaps much later than in " + time + ", because a Raft voter is slow"
+                : "within " + time;
     }
 
     String lossAtCurrentLag(OptionalLong risk) {

@@ -72,10 +72,10 @@ record SiteOutlook(
         return ledBy(
                 site,
                 next.successors(),
-                "%s would take over within %d s. %s"
+                "%s would take over %s. %s"
                         .formatted(
                                 Outlook.either(next.successors()),
-                                next.within().toSeconds(),
+                                outlook().within(next.within().toSeconds() + " s"),
                                 outlook().lossAtCurrentLag(next.atRisk())));
     }
 

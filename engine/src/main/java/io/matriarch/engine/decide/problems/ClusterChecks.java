@@ -234,9 +234,12 @@ final class ClusterChecks {
         if (leader.filter(this::keepsRenewing).isPresent()) {
             return leader.filter(this::isUnreachableForAll).map(failovers::unreachableLeader);
         }
+        // The leader's member key can expire before its lease, and its silence then counts as zero.
         Duration silence = leader.map(this::silence).orElse(Duration.ZERO);
+        Duration outage = previous.age(NO_PRIMARY, Optional.empty(), s.now());
+        Duration waited = silence.compareTo(outage) > 0 ? silence : outage;
         return Optional.of(
-                failovers.noPrimary(silence, facts.dcs(), leader.filter(this::isUnresponsive)));
+                failovers.noPrimary(waited, facts.dcs(), leader.filter(this::isUnresponsive)));
     }
 
     /** The members that were seen to run a primary, sorted by name. */
@@ -275,9 +278,10 @@ final class ClusterChecks {
                 && facts.leaderServer() == ServerState.UNKNOWN;
     }
 
-    /** A lease that outlives its ttl is being renewed. */
+    /** A lease that outlives its ttl is being renewed, unless the DCS is too slow to end it. */
     private boolean keepsRenewing(String leader) {
         return s.view().isPresent()
+                && facts.dcs().diagnosis().slowDisks().isEmpty()
                 && Problems.response(s, leader).isEmpty()
                 && silence(leader).compareTo(s.lease().effectiveTtl().multipliedBy(2)) > 0;
     }
@@ -319,7 +323,7 @@ final class ClusterChecks {
     }
 
     private Duration silence(String member) {
-        return previous.age(MEMBER_UNREACHABLE, member, s.now());
+        return previous.age(MEMBER_UNREACHABLE, Optional.of(member), s.now());
     }
 
     private static Finding multiplePrimaries(ClusterView cluster, List<String> primaries) {

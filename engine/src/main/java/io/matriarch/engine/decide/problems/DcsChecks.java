@@ -3,43 +3,98 @@ package io.matriarch.engine.decide.problems;
 import static io.matriarch.engine.model.ProblemCode.DCS_NO_QUORUM;
 import static io.matriarch.engine.model.ProblemCode.DCS_REFUSING_WRITES;
 import static io.matriarch.engine.model.ProblemCode.DCS_UNREACHABLE;
+import static io.matriarch.engine.model.ProblemCode.DISK_NEARLY_FULL;
 import static io.matriarch.engine.model.ProblemCode.RAFT_NO_SPARE_VOTER;
+import static io.matriarch.engine.model.ProblemCode.RAFT_VOTER_SLOW;
 
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.port.DcsDiagnosis;
+import io.matriarch.engine.port.DcsServers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Problems of the DCS, as this member sees them. */
 final class DcsChecks {
+    /** How the backends describe a request without a timely response. */
+    private static final Pattern TIMEOUT =
+            Pattern.compile("(?i)timed out|timeout|deadline|in time|no (response|answer)");
 
-    private DcsChecks() {}
+    private final Situation s;
+    private final ProblemFacts.Dcs dcs;
+    private final DcsDiagnosis diagnosis;
 
-    static Optional<Finding> check(ProblemFacts facts) {
-        Situation s = facts.situation();
-        Optional<Finding> failure =
-                isFailing(s, facts.dcs())
-                        ? Optional.of(unavailable(s, facts.dcs()))
-                        : facts.dcs().writeError().map(DcsChecks::refusingWrites);
-        return failure.map(found -> found.about(s.me().name()).critical())
-                .or(() -> noSpareVoter(s, facts.dcs().diagnosis()));
+    DcsChecks(Situation situation, ProblemFacts.Dcs dcs) {
+        this.s = situation;
+        this.dcs = dcs;
+        this.diagnosis = dcs.diagnosis();
     }
 
-    private static Optional<Finding> noSpareVoter(Situation s, DcsDiagnosis diagnosis) {
+    List<Finding> check() {
+        Optional<Finding> failure =
+                isFailing(s, dcs)
+                        ? Optional.of(unavailable().lastedFor(silence(s)))
+                        : dcs.writeError().map(this::refusingWrites);
+        return Stream.of(
+                        failure.map(found -> found.about(s.me().name()).critical())
+                                .or(this::noSpareVoter),
+                        slowVoters(),
+                        fullWitnesses())
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<Finding> noSpareVoter() {
         if (!s.named() || diagnosis.state() != DcsDiagnosis.State.NO_SPARE_VOTER) {
             return Optional.empty();
         }
         boolean allUp = diagnosis.evidence().isEmpty();
+        String repair =
+                allUp
+                        ? "add a third voter, such as a witness"
+                        : "check the daemon and the network of each voter that does not respond, or replace the voter";
+        // In these modes, the primary can outlast the quorum.
+        String writes =
+                s.settings().pause() || s.settings().failsafeMode()
+                        ? "can stop writes"
+                        : "stops writes";
         return Optional.of(
                 Finding.of(
                                 RAFT_NO_SPARE_VOTER,
-                                "embedded Raft has no spare voter, so there would be no failover if the leader's node failed")
+                                "embedded Raft has no spare voter: stopping or restarting the daemon of any running voter %s, and there would be no failover if the leader's node failed"
+                                        .formatted(writes))
                         .withEvidence(
                                 allUp ? "it has fewer than three voters" : diagnosis.evidence())
-                        .withRemedy(
-                                allUp
-                                        ? "add a third voter, such as a witness"
-                                        : "check the daemon and the network of each voter that does not respond, or replace the voter"));
+                        .withRemedy(repair + "; until then, keep all other voters running"));
+    }
+
+    private Optional<Finding> slowVoters() {
+        return joined(diagnosis.slowDisks())
+                .map(
+                        evidence ->
+                                Finding.of(
+                                                RAFT_VOTER_SLOW,
+                                                "a Raft voter has a slow disk, which can delay a failover, or stop writes if another voter fails")
+                                        .withEvidence(evidence)
+                                        .withRemedy(
+                                                "check the I/O and CPU load of that voter's host, or move its raft.data_dir to a faster disk"));
+    }
+
+    private Optional<Finding> fullWitnesses() {
+        return joined(diagnosis.fullDisks())
+                .map(
+                        evidence ->
+                                Finding.of(DISK_NEARLY_FULL, "the disk of a witness is nearly full")
+                                        .withEvidence(evidence)
+                                        .withRemedy(
+                                                "enlarge the file system or delete other files; never delete files in raft.data_dir"));
+    }
+
+    private static Optional<String> joined(List<String> lines) {
+        return lines.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", lines));
     }
 
     /** A read has failed, or a request has had no response for some time. */
@@ -52,27 +107,80 @@ final class DcsChecks {
         return Duration.ofNanos(s.now() - s.silentSince().orElse(s.now()));
     }
 
-    private static Finding unavailable(Situation s, ProblemFacts.Dcs dcs) {
-        DcsDiagnosis diagnosis = dcs.diagnosis();
-        String evidence =
-                diagnosis.state() == DcsDiagnosis.State.NO_QUORUM
-                                || diagnosis.state() == DcsDiagnosis.State.UNREACHABLE
-                        ? diagnosis.evidence()
-                        : dcs.readError()
-                                .orElse("no response for " + silence(s).toSeconds() + " s");
-        Finding finding =
-                diagnosis.state() == DcsDiagnosis.State.NO_QUORUM
-                        ? noQuorum(s, diagnosis.embedded())
-                        : Finding.of(DCS_UNREACHABLE, "the DCS is unreachable")
-                                .withRemedy(
-                                        "start the DCS, or repair the network, address or"
-                                                + " credentials that the members use for it;"
-                                                + " \"matriarchctl check store\" tests each server");
-        return finding.withEvidence(evidence).lastedFor(silence(s));
+    private Finding unavailable() {
+        String error = dcs.readError().orElse("no response for " + silence(s).toSeconds() + " s");
+        boolean noQuorum = diagnosis.state() == DcsDiagnosis.State.NO_QUORUM;
+        boolean serversFail = noQuorum || diagnosis.state() == DcsDiagnosis.State.UNREACHABLE;
+        String evidence = serversFail ? diagnosis.evidence() : error;
+        Finding down = noQuorum ? noQuorum() : unreachable();
+        if (diagnosis.hasQuorum() && (diagnosis.embedded() || isTimeout(error))) {
+            return Finding.of(DCS_UNREACHABLE, "the DCS has a quorum, but responds too slowly")
+                    .withEvidence(withCauses(error, diagnosis.evidence()))
+                    .withRemedy(speedUp());
+        }
+        if (!isTimeout(evidence) && !isEveryVoterRunning()) {
+            return down.withEvidence(evidence);
+        }
+        // A timeout alone does not tell a slow server from a host that is down.
+        return down.withEvidence(withCauses(evidence))
+                .withRemedy(
+                        diagnosis.causesOfDelay().isEmpty() && !isEveryVoterRunning()
+                                ? down.remedy() + "; if they run but are slow, " + speedUp()
+                                : speedUp() + "; a server that never responds may be down");
     }
 
-    private static Finding noQuorum(Situation s, boolean embedded) {
-        return embedded
+    private boolean isEveryVoterRunning() {
+        return !diagnosis.voters().isEmpty()
+                && diagnosis.voters().stream().allMatch(DcsServers::lacksQuorum);
+    }
+
+    private static boolean isTimeout(String error) {
+        return TIMEOUT.matcher(error).find();
+    }
+
+    /** The evidence, followed by the slow disks and the shortage of CPU time. */
+    String withCauses(String... evidence) {
+        return Stream.concat(Stream.of(evidence), diagnosis.causesOfDelay().stream())
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** The remedy for a DCS that is slow. */
+    private String speedUp() {
+        String lease =
+                Problems.hasShortLease(s)
+                        ? "raise or remove short_ttl (%d s)"
+                                .formatted(s.settings().ttl().toSeconds())
+                        : "raise ttl and retry_timeout";
+        return "%s; to tolerate a slower DCS, %s, which delays a failover"
+                .formatted(findDelay(), lease);
+    }
+
+    /** Where to look for the cause of late responses. */
+    String findDelay() {
+        String check =
+                "check the CPU, the disks and the network of the "
+                        + (diagnosis.embedded() ? "Raft voters" : "DCS servers");
+        return diagnosis.cpuShortage().isPresent()
+                ? "give %s more CPU time; %s".formatted(s.me().name(), check)
+                : check;
+    }
+
+    private Finding unreachable() {
+        String start =
+                diagnosis.embedded()
+                        ? "start the daemons of the Raft voters"
+                        : "start the DCS servers";
+        return Finding.of(DCS_UNREACHABLE, "the DCS is unreachable")
+                .withRemedy(
+                        start
+                                + " that are down, or repair the network, address or credentials"
+                                + " that the members use for them; \"matriarchctl check store\""
+                                + " tests each server");
+    }
+
+    private Finding noQuorum() {
+        return diagnosis.embedded()
                 ? Finding.of(DCS_NO_QUORUM, "embedded Raft has lost its quorum, so the DCS is down")
                         .withRemedy(
                                 "start the daemons of the Raft members that are down, until a"
@@ -85,11 +193,14 @@ final class DcsChecks {
                                         + " if they are lost for good, rebuild the DCS");
     }
 
-    private static Finding refusingWrites(String error) {
-        return Finding.of(DCS_REFUSING_WRITES, "the DCS answers reads, but writes fail")
-                .withEvidence(error)
-                .withRemedy(
-                        "repair the cause in the DCS, such as a full database, a missing permission"
-                                + " or a slow disk; until then there is no failover");
+    private Finding refusingWrites(String error) {
+        Finding finding = Finding.of(DCS_REFUSING_WRITES, "the DCS answers reads, but writes fail");
+        return isTimeout(error)
+                ? finding.withEvidence(withCauses(error, diagnosis.evidence()))
+                        .withRemedy(speedUp())
+                : finding.withEvidence(error)
+                        .withRemedy(
+                                "repair the cause in the DCS, such as a full database, a missing permission"
+                                        + " or a slow disk; until then there is no failover");
     }
 }

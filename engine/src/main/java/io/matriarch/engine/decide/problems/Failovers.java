@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 
 /** The problems whose remedy depends on which member can take over. */
 final class Failovers {
+    /** A takeover that has not ended this long after the lease is overdue. */
+    private static final Duration TAKEOVER = Duration.ofSeconds(5);
+
     private final Situation s;
 
     Failovers(Situation situation) {
@@ -70,10 +73,10 @@ final class Failovers {
     }
 
     /**
-     * @param silence how long the leader's daemon has been unreachable
+     * @param waited how long there has been no primary, or the leader's daemon has been unreachable
      * @param unresponsiveLeader the leader, if all requests to it have timed out
      */
-    Finding noPrimary(Duration silence, ProblemFacts.Dcs dcs, Optional<String> unresponsiveLeader) {
+    Finding noPrimary(Duration waited, ProblemFacts.Dcs dcs, Optional<String> unresponsiveLeader) {
         Finding finding = Finding.of(NO_PRIMARY, summary(unresponsiveLeader)).critical();
         if (s.view().isEmpty() || dcs.writeError().isPresent()) {
             return finding.withEvidence("no member can hold the leader lease without the DCS")
@@ -97,9 +100,7 @@ final class Failovers {
         }
         String evidence =
                 leader.map(Failovers::unresponsive).orElse("no member holds the leader lease");
-        Duration left =
-                leader.isPresent() ? s.lease().effectiveTtl().minus(silence) : Duration.ZERO;
-        return withTakeover(finding, evidence, left);
+        return withTakeover(finding, evidence, waited, dcs);
     }
 
     /** The leader renews its lease, so there is no failover, but no standby can connect to it. */
@@ -148,7 +149,8 @@ final class Failovers {
                 || leader.id().isEmpty() && !leader.isBlank() && !leader.isRunning();
     }
 
-    private Finding withTakeover(Finding finding, String evidence, Duration leaseLeft) {
+    private Finding withTakeover(
+            Finding finding, String evidence, Duration waited, ProblemFacts.Dcs dcs) {
         List<Prospect> prospects = prospects();
         if (s.settings().pause()) {
             return inMaintenanceMode(finding.withEvidence(evidence), prospects);
@@ -162,12 +164,34 @@ final class Failovers {
                             "no member can take over automatically; start the members that are down, or see the fix for each member in \"matriarchctl explain\", or accept data loss and fail over manually, after a dry run with \"%s --dry-run\""
                                     .formatted(Commands.failover(s, "NAME")));
         }
-        String when =
-                leaseLeft.toSeconds() > 0
-                        ? "when the lease expires, within " + leaseLeft.toSeconds() + " s"
-                        : "in a moment";
-        return finding.withEvidence(evidence)
-                .withRemedy("wait: %s takes over %s".formatted(String.join(" or ", next), when));
+        return awaitingTakeover(
+                finding.withEvidence(evidence), String.join(" or ", next), waited, dcs);
+    }
+
+    /** Names a time only while the takeover is on schedule, and nothing is known to delay it. */
+    private Finding awaitingTakeover(
+            Finding finding, String successors, Duration waited, ProblemFacts.Dcs dcs) {
+        boolean leased = cluster().leader().isPresent();
+        Duration left = s.lease().effectiveTtl().minus(waited);
+        boolean overdue = left.plus(TAKEOVER).isNegative();
+        if (!overdue && dcs.diagnosis().causesOfDelay().isEmpty()) {
+            String when =
+                    leased && left.toSeconds() > 0
+                            ? "when the lease expires, normally within " + left.toSeconds() + " s"
+                            : "in a moment";
+            return finding.withRemedy("wait: %s takes over %s".formatted(successors, when));
+        }
+        DcsChecks checks = new DcsChecks(s, dcs);
+        return finding.withEvidence(checks.withCauses(finding.evidence()))
+                .withRemedy(
+                        "%s should take over%s, but %s; if it does not, read its log, and %s"
+                                .formatted(
+                                        successors,
+                                        leased ? " when the lease expires" : "",
+                                        overdue
+                                                ? "that is overdue"
+                                                : "that can take longer than usual",
+                                        checks.findDelay()));
     }
 
     /** After a resume, a former leader whose daemon is down could go on accepting writes. */

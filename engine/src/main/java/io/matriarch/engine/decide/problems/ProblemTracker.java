@@ -33,7 +33,7 @@ public final class ProblemTracker {
     public ProblemTracker next(ProblemFacts facts) {
         Situation s = facts.situation();
         List<Finding> findings = new ArrayList<>();
-        DcsChecks.check(facts).ifPresent(findings::add);
+        findings.addAll(new DcsChecks(s, facts.dcs()).check());
         CrossSiteChecks.check(s).ifPresent(findings::add);
         RestoreTestChecks.check(s).ifPresent(findings::add);
         findings.addAll(new ServerChecks(facts).check());
@@ -100,9 +100,18 @@ public final class ProblemTracker {
                 .anyMatch(key -> ClusterChecks.FROM_SURVEY.contains(key.code()));
     }
 
-    /** How long this member has had the finding about the other member; zero if it has not. */
-    Duration age(ProblemCode code, String member, long now) {
-        Start start = starts.get(new Key(code, Optional.of(member)));
+    /** There is such a finding, perhaps in its grace period. */
+    public boolean has(ProblemCode code) {
+        return starts.keySet().stream().anyMatch(key -> key.code() == code);
+    }
+
+    /**
+     * How long this member has had the finding; zero if it has not.
+     *
+     * @param member empty for a finding about the whole cluster
+     */
+    Duration age(ProblemCode code, Optional<String> member, long now) {
+        Start start = starts.get(new Key(code, member));
         return start == null ? Duration.ZERO : Duration.ofNanos(now - start.nanos());
     }
 }

@@ -22,9 +22,13 @@ import java.util.stream.Stream;
 /** Derives the cluster's problems from those of its members, and says when to ask the members. */
 public final class Problems {
 
-    /** Only the leader checks these. */
+    /** Only the leader checks these. A disk can be that of a witness. */
     private static final List<ProblemCode> OF_THE_LEADER =
-            List.of(ProblemCode.NO_FAILOVER_CANDIDATE, ProblemCode.RAFT_NO_SPARE_VOTER);
+            List.of(
+                    ProblemCode.NO_FAILOVER_CANDIDATE,
+                    ProblemCode.RAFT_NO_SPARE_VOTER,
+                    ProblemCode.RAFT_VOTER_SLOW,
+                    ProblemCode.DISK_NEARLY_FULL);
 
     private Problems() {}
 
@@ -75,6 +79,12 @@ public final class Problems {
     /** The next check needs the responses of the other members. */
     public static boolean needsSurvey(Situation s, ProblemTracker tracker) {
         return !looksHealthy(s) || tracker.dependsOnSurvey();
+    }
+
+    /** Whether {@code short_ttl} sets the length of the lease, and so limits {@code loop_wait}. */
+    public static boolean hasShortLease(Situation s) {
+        return String.valueOf(s.settings().document().get("short_ttl"))
+                .matches(s.settings().ttl().toSeconds() + "(\\D.*)?");
     }
 
     /** Reads of the DCS fail or get no response. */

@@ -309,7 +309,7 @@ final class ServerChecks {
                                         .collect(Collectors.joining("; ")))
                         .withRemedy(
                                 "enlarge the file system or delete other files; never delete files"
-                                        + " in pg_wal"));
+                                        + " in pg_wal or in raft.data_dir"));
     }
 
     /** A small percentage of a large disk can still be plenty, so both limits must be reached. */

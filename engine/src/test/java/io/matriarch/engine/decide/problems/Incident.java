@@ -17,6 +17,7 @@ import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.DcsDiagnosis;
+import io.matriarch.engine.port.DcsServers;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
@@ -26,6 +27,8 @@ import io.matriarch.engine.port.ServerDiagnostics.Disk;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure;
 import io.matriarch.engine.port.ServerDiagnostics.ShutdownBlocker;
 import io.matriarch.engine.port.ServerDiagnostics.WaitingCommits;
+import io.matriarch.spi.StoreReport;
+import io.matriarch.spi.StoreReport.Server;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Builds the facts of member {@code a} in a cluster of a, b and c. It starts out healthy. */
 final class Incident {
@@ -100,6 +104,16 @@ final class Incident {
                 new ProblemFacts.Dcs(
                         Optional.ofNullable(readError), Optional.ofNullable(writeError), diagnosis);
         return this;
+    }
+
+    /** Embedded Raft has a quorum, and its voter c has a slow disk. */
+    Incident slowVoter() {
+        List<Server> voters =
+                Stream.of("a:1", "b:1", "c:1")
+                        .map(address -> Server.answering(address, Optional.empty()))
+                        .toList();
+        List<String> problems = List.of("Raft voter c:1 has a slow disk: 900 ms; move it");
+        return dcs(null, null, DcsServers.diagnose(new StoreReport(voters, problems), true));
     }
 
     Incident loginError(String error) {

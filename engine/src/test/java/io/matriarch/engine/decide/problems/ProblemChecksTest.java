@@ -73,7 +73,7 @@ class ProblemChecksTest {
                                 .where(s -> s.silentPeer("b").disconnected().configured("ttl", 30)),
                         "critical no_primary, warning member_unreachable",
                         "b still holds the leader lease",
-                        "wait: a or c takes over in a moment"),
+                        "a or c takes over in a moment"),
                 new Row(
                         onReplica().where(s -> s.silentPeer("b")).leaderServer(ServerState.PRIMARY),
                         "critical member_unreachable",
@@ -273,6 +273,11 @@ class ProblemChecksTest {
                         "warning raft_no_spare_voter",
                         "fewer than three voters",
                         "witness"),
+                new Row(
+                        onPrimary().slowVoter(),
+                        "warning raft_voter_slow",
+                        "c:1 has a slow disk: 900 ms",
+                        "faster disk"),
                 new Row(
                         onPrimary()
                                 .where(

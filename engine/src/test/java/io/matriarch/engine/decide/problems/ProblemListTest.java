@@ -104,12 +104,39 @@ class ProblemListTest {
     void theTimeUntilTheFailoverCountsDownAndALeaseThatLastsShowsALivingLeader() {
         Incident incident = onReplica().where(s -> s.silentPeer("b"));
         assertThat(incident.after(ofSeconds(15)).get(0).remedy())
-                .isEqualTo("wait: a or c takes over when the lease expires, within 15 s");
+                .isEqualTo("wait: a or c takes over when the lease expires, normally within 15 s");
         assertThat(explain(incident, ofSeconds(15)).ifLeaderDies().sentence())
                 .startsWith("a or c will take over when the lease of b expires");
         assertThat(incident.after(ofSeconds(61)))
                 .extracting(Problem::code)
                 .containsExactly("member_unreachable");
+    }
+
+    @Test
+    void anOverdueTakeoverGetsNoTime() {
+        Incident incident = onReplica().where(s -> s.silentPeer("b"));
+        assertThat(incident.after(ofSeconds(49)).get(0).remedy())
+                .startsWith("a or c should take over when the lease expires, but that is overdue");
+    }
+
+    @Test
+    void theCountdownGoesOnWithoutTheLeadersMemberKey() {
+        Incident incident = onReplica().where(s -> s.silentPeer("b").withoutKey("b"));
+        assertThat(incident.after(ofSeconds(20)).get(0).remedy()).endsWith("within 10 s");
+    }
+
+    @Test
+    void noTimeIsPromisedBesideASlowVoter() {
+        assertThat(explain(onPrimary().slowVoter(), ofSeconds(20)).ifLeaderDies().sentence())
+                .contains("because a Raft voter is slow")
+                .doesNotContain("within");
+
+        Incident incident = onReplica().where(s -> s.silentPeer("b")).slowVoter();
+        for (int seconds : List.of(5, 90)) {
+            Problem first = incident.after(ofSeconds(seconds)).get(0);
+            assertThat(first.evidence()).endsWith("c:1 has a slow disk: 900 ms");
+            assertThat(first.remedy()).startsWith("a or c should take over");
+        }
     }
 
     @Test
