@@ -169,7 +169,8 @@ final class CellRunner {
         long injected = System.nanoTime();
         cluster.runFor(shortestFault);
         boolean writing =
-                cluster.pollUntil(limit.minus(since(injected)), () -> isSteady(cell.longestPause()));
+                cluster.pollUntil(
+                        limit.minus(since(injected)), () -> isSteady(cell.longestPause()));
         if (writing && cell.limits().isPresent()) {
             Duration resumed = clients.pausesSince(injected).untilSteady(cell.longestPause());
             cluster.report(Measurement.of("steady writes after", resumed, Limits.RESUME));

@@ -15,7 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Three hosts with names, each with a firewall, a disk and a control group, and a hub for the clients. */
+/**
+ * Three hosts with names, each with a firewall, a disk and a control group, and a hub for the
+ * clients.
+ */
 final class FaultyHosts {
     static final List<String> NAMES = NetworkCluster.MEMBERS;
 

@@ -22,8 +22,8 @@ final class Firewall {
     static final String ONE_IN_FIVE = "numgen random mod 5 == 0";
 
     /**
-     * Linux tracks connections only while a rule needs that, and must see each one begin. The counter
-     * has the ports of embedded Raft and of etcd, and omits a repeated SYN.
+     * Linux tracks connections only while a rule needs that, and must see each one begin. The
+     * counter has the ports of embedded Raft and of etcd, and omits a repeated SYN.
      */
     private static final String TABLE =
             """
@@ -74,7 +74,8 @@ final class Firewall {
 
     /** How many TCP connections to the DCS the host has tried to open, also to its own voter. */
     long dcsConnections(String host) throws IOException, InterruptedException {
-        String json = network.ask(host, List.of("nft --json list counter ip faults dcs".split(" ")));
+        String json =
+                network.ask(host, List.of("nft --json list counter ip faults dcs".split(" ")));
         return new ObjectMapper().readTree(json).requiredAt("/nftables/1/counter/packets").asLong();
     }
 

@@ -28,7 +28,8 @@ interface LocalFault extends HostFault {
         }
 
         @Override
-        public void heal(GeneratedCluster cluster, Topology topology, String host) throws IOException {
+        public void heal(GeneratedCluster cluster, Topology topology, String host)
+                throws IOException {
             cluster.hosts().disk(host).delayFsync(Duration.ZERO);
         }
 
@@ -79,7 +80,8 @@ interface LocalFault extends HostFault {
         }
 
         @Override
-        public void heal(GeneratedCluster cluster, Topology topology, String host) throws IOException {
+        public void heal(GeneratedCluster cluster, Topology topology, String host)
+                throws IOException {
             cluster.hosts().disk(host).resume();
         }
     }
@@ -101,7 +103,8 @@ interface LocalFault extends HostFault {
         }
 
         @Override
-        public void heal(GeneratedCluster cluster, Topology topology, String host) throws IOException {
+        public void heal(GeneratedCluster cluster, Topology topology, String host)
+                throws IOException {
             cluster.hosts().disk(host).free();
         }
     }
@@ -123,7 +126,8 @@ interface LocalFault extends HostFault {
         }
 
         @Override
-        public void heal(GeneratedCluster cluster, Topology topology, String host) throws Exception {
+        public void heal(GeneratedCluster cluster, Topology topology, String host)
+                throws Exception {
             Signals.thaw(cluster.services().daemon(host).pid());
         }
     }

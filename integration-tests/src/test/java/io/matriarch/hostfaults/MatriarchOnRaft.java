@@ -42,7 +42,8 @@ final class MatriarchOnRaft implements HaSoftware {
 
     @Override
     public List<String> generatorOptions(String commonSettings) throws IOException {
-        String raft = "raft: {data_dir: %s/%s}\n".formatted(GeneratedCluster.HOST_DISK, raftDirectory());
+        String raft =
+                "raft: {data_dir: %s/%s}\n".formatted(GeneratedCluster.HOST_DISK, raftDirectory());
         Path settings = hosts.scratch().write("settings.yml", commonSettings + raft, "rw-------");
         return List.of("--settings", settings.toString());
     }
@@ -82,8 +83,7 @@ final class MatriarchOnRaft implements HaSoftware {
         requests.flush();
         String response = transfers.inputReader(StandardCharsets.UTF_8).readLine();
         if (response == null) {
-            throw new IOException(
-                    "the Raft client has exited: " + hosts.scratch().tail(LOG, 20));
+            throw new IOException("the Raft client has exited: " + hosts.scratch().tail(LOG, 20));
         }
         return response;
     }

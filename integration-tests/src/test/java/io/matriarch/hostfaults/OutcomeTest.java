@@ -82,7 +82,9 @@ class OutcomeTest {
         assertThat(outcome(any, FAILOVER, WRITING, List.of(), 20, 9).violations()).isEmpty();
         assertThat(outcome(any, SAME, end(Primary.NONE), List.of(), 80).violations())
                 .containsExactly("writes did not resume");
-        assertThat(outcome(any.with(Limits.SAME_PRIMARY), FAILOVER, WRITING, List.of(), 9).violations())
+        assertThat(
+                        outcome(any.with(Limits.SAME_PRIMARY), FAILOVER, WRITING, List.of(), 9)
+                                .violations())
                 .containsExactly("the leader changed");
     }
 
@@ -132,7 +134,11 @@ class OutcomeTest {
     }
 
     private static Outcome outcome(
-            Cell cell, List<Role> primaries, EndOfFault end, List<Measurement> measurements, long... pauses) {
+            Cell cell,
+            List<Role> primaries,
+            EndOfFault end,
+            List<Measurement> measurements,
+            long... pauses) {
         return new Outcome(
                 cell,
                 primaries,

@@ -55,10 +55,11 @@ final class RaftLeaderTransfer {
      * Takes the directory of a generated cluster, and reads host names from standard input. Prints
      * {@link #DONE} when a host leads and all voters have caught up, and otherwise the error.
      *
-     * <p>The line {@link #WATCH} starts a {@link RaftLeaderWatch}, and {@link #END_WATCH} prints its
-     * result.
+     * <p>The line {@link #WATCH} starts a {@link RaftLeaderWatch}, and {@link #END_WATCH} prints
+     * its result.
      */
-    public static void main(String[] arguments) throws IOException, GeneralSecurityException, InterruptedException {
+    public static void main(String[] arguments)
+            throws IOException, GeneralSecurityException, InterruptedException {
         Security.setProperty("networkaddress.cache.ttl", "0");
         // By default, Logback would write to standard output.
         ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger("ROOT").setLevel(Level.OFF);
@@ -70,7 +71,8 @@ final class RaftLeaderTransfer {
             // New connections, because a fault may have broken the old ones.
             try (RaftClient client = connect(tls)) {
                 if (request.equals(WATCH)) {
-                    RaftLeaderWatch watch = new RaftLeaderWatch(host -> leads(info(client, peer(host))));
+                    RaftLeaderWatch watch =
+                            new RaftLeaderWatch(host -> leads(info(client, peer(host))));
                     System.out.println(DONE);
                     requests.nextLine();
                     response = watch.end().toString();

@@ -60,6 +60,7 @@ final class RaftLeaderWatch {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         threads.shutdown();
-        return WritePauses.between(start, System.nanoTime(), List.copyOf(leaderResponses)).longest();
+        return WritePauses.between(start, System.nanoTime(), List.copyOf(leaderResponses))
+                .longest();
     }
 }

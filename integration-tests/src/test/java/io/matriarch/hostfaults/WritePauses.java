@@ -32,7 +32,9 @@ record WritePauses(List<Duration> pauses) {
         return pauses.stream().filter(pause -> pause.compareTo(limit) > 0).toList();
     }
 
-    /** The time from the start of the period to the end of the last pause that exceeds the limit. */
+    /**
+     * The time from the start of the period to the end of the last pause that exceeds the limit.
+     */
     Duration untilSteady(Duration limit) {
         Duration elapsed = Duration.ZERO;
         Duration steady = Duration.ZERO;
