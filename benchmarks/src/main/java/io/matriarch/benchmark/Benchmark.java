@@ -96,7 +96,7 @@ public final class Benchmark implements Callable<Integer> {
             split = ",",
             description =
                     "Comma-separated faults: switchover, postmaster_killed,"
- + " daemon_stopped (SIGTERM), node_lost,"
+                            + " daemon_stopped (SIGTERM), node_lost,"
                             + " store_back (DCS killed and restarted), store_thawed (DCS frozen"
                             + " and resumed), standby_killed, standby_frozen (default: all that"
                             + " the other options allow).")

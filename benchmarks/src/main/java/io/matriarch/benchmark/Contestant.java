@@ -87,9 +87,11 @@ final class Contestant {
     /**
      * Hurts the cluster once, and returns when it is healthy again.
      *
-     * @param leaseAge a node is lost so long after a renewal of its lease, which needs an etcd without TLS; if empty, at a random point of the HA loop
+     * @param leaseAge a node is lost so long after a renewal of its lease, which needs an etcd
+     *     without TLS; if empty, at a random point of the HA loop
      */
-    Round round(Fault fault, Optional<Duration> leaseAge) throws LabException, InterruptedException {
+    Round round(Fault fault, Optional<Duration> leaseAge)
+            throws LabException, InterruptedException {
         String before =
                 awaitHealthy(
                         "waiting for a healthy cluster before \"" + fault.title() + "\"", PATIENCE);
@@ -143,11 +145,13 @@ final class Contestant {
         String successor = awaitHealthy("recovery after \"" + fault.title() + "\"", PATIENCE);
         long healed = System.nanoTime();
         long outage = ledger.outageNanos(struck, healed);
-        return round(fault, victim, successor, ledger, outage, struck, healed, OptionalLong.empty());
+        return round(
+                fault, victim, successor, ledger, outage, struck, healed, OptionalLong.empty());
     }
 
     /** The old primary may accept writes for a while after the signal, so they do not count. */
-    private Round stopDaemon(String leader, Ledger ledger) throws LabException, InterruptedException {
+    private Round stopDaemon(String leader, Ledger ledger)
+            throws LabException, InterruptedException {
         Process daemon = lab.daemon(leader);
         CompletableFuture<Long> exit = daemon.onExit().thenApply(exited -> System.nanoTime());
         long struck = System.nanoTime();
@@ -161,7 +165,8 @@ final class Contestant {
         long healed = System.nanoTime();
         long outage = ledger.outageNanos(struck, healed);
         OptionalLong exitNanos = OptionalLong.of(exit.join() - struck);
-        return round(Fault.DAEMON_STOPPED, leader, successor, ledger, outage, struck, healed, exitNanos);
+        return round(
+                Fault.DAEMON_STOPPED, leader, successor, ledger, outage, struck, healed, exitNanos);
     }
 
     /** Nobody leads any more when the store is back, so a leader has to be found first. */
@@ -173,7 +178,15 @@ final class Contestant {
         await("waiting for writes after the DCS outage", () -> ledger.movedSince(back));
         String successor = awaitHealthy("recovery after the DCS outage", PATIENCE);
         long outage = ledger.firstSince(back).orElseThrow() - back;
-        return round(fault, leader, successor, ledger, outage, back, System.nanoTime(), OptionalLong.empty());
+        return round(
+                fault,
+                leader,
+                successor,
+                ledger,
+                outage,
+                back,
+                System.nanoTime(),
+                OptionalLong.empty());
     }
 
     /** Tells when the store was seen to serve again. */
@@ -214,7 +227,7 @@ final class Contestant {
             long outage,
             long struck,
             long healed,
- OptionalLong exitNanos) {
+            OptionalLong exitNanos) {
         return new Round(
                 product,
                 fault,
@@ -223,7 +236,7 @@ final class Contestant {
                 outage,
                 ledger.overlapNanos(struck, healed),
                 healed - struck,
- exitNanos,
+                exitNanos,
                 ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     }
 

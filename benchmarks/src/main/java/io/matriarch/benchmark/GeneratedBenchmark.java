@@ -46,6 +46,7 @@ import picocli.CommandLine.Option;
         })
 final class GeneratedBenchmark implements Callable<Integer> {
     private static final int FAILED = 2;
+    private static final Duration DCS_TIMEOUT = Duration.ofMinutes(2);
 
     private enum Measurement {
         IDLE,
@@ -101,6 +102,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
 
     private final Ending ending = new Ending();
     private final Map<Subject, Contestant> clusters = new EnumMap<>(Subject.class);
+    private final Map<Subject, String> dcsLeaders = new EnumMap<>(Subject.class);
     private final List<IdleMember> idle = new ArrayList<>();
     private final List<Outage> outages = new ArrayList<>();
 
@@ -121,7 +123,8 @@ final class GeneratedBenchmark implements Callable<Integer> {
                 // A failed round does not discard the earlier figures.
                 System.out.println(results().text());
                 environment.forEach(
-                        (key, value) -> System.out.println("- " + Environment.label(key) + ": " + value));
+                        (key, value) ->
+                                System.out.println("- " + Environment.label(key) + ": " + value));
             }
             return results().marks().stream().allMatch(Results.Mark::met) ? 0 : 1;
         } catch (LabException e) {
@@ -156,11 +159,13 @@ final class GeneratedBenchmark implements Callable<Integer> {
             }
             Lab lab = Lab.prepareWithTls(product, home);
             Duration loopWait = Duration.ofSeconds(lab.plan().loopWait());
-            clusters.put(subject, new Contestant(product, lab, ending, new Random(), loopWait, true));
+            clusters.put(
+                    subject, new Contestant(product, lab, ending, new Random(), loopWait, true));
         }
         long since = System.nanoTime();
         clusters.get(subject).start();
         long took = Duration.ofNanos(System.nanoTime() - since).toSeconds();
+        dcsLeaders.put(subject, clusters.get(subject).lab().awaitDcsLeader(DCS_TIMEOUT));
         System.err.println(subject.title() + ": started in " + took + " s");
     }
 
@@ -189,13 +194,14 @@ final class GeneratedBenchmark implements Callable<Integer> {
         }
         for (Subject subject : clusters.keySet()) {
             Lab lab = clusters.get(subject).lab();
-            Optional<String> dcsLeader = lab.dcsLeader();
+            String dcsLeader = lab.awaitDcsLeader(DCS_TIMEOUT);
+            dcsLeaders.put(subject, dcsLeader);
             for (LabMember member : lab.members()) {
                 idle.add(
                         new IdleMember(
                                 subject,
                                 member.name().equals(primaries.get(subject)),
-                                dcsLeader.equals(Optional.of(member.name())),
+                                dcsLeader.equals(member.name()),
                                 after.get(member).since(before.get(member))));
             }
         }
@@ -231,9 +237,11 @@ final class GeneratedBenchmark implements Callable<Integer> {
         for (int number = 1; number <= rounds; number++) {
             for (Subject subject : order) {
                 Contestant cluster = clusters.get(subject);
-                Optional<String> dcsLeader = cluster.lab().dcsLeader();
+                String dcsLeader = dcsLeaders.get(subject);
                 Round round = cluster.round(fault, Optional.empty());
-                Outage outage = new Outage(subject, dcsLeader.equals(Optional.of(round.primary())), round);
+                // A voter that is still starting would slow the next cluster's round down.
+                dcsLeaders.put(subject, cluster.lab().awaitDcsLeader(DCS_TIMEOUT));
+                Outage outage = new Outage(subject, dcsLeader.equals(round.primary()), round);
                 outages.add(outage);
                 System.err.printf(
                         Locale.ROOT,
@@ -265,18 +273,22 @@ final class GeneratedBenchmark implements Callable<Integer> {
     private void end() {
         ending.tell();
         synchronized (clusters) {
-            clusters.forEach((subject, cluster) -> close(subject, cluster.lab()));
+            clusters.keySet().parallelStream().forEach(it -> close(it, clusters.get(it).lab()));
         }
     }
 
     private void close(Subject subject, Lab lab) {
         try (lab) {
             if (logs.isPresent()) {
-                Benchmark.copyLogs(lab, logs.get().resolve(subject.name().toLowerCase(Locale.ROOT)));
+                Benchmark.copyLogs(
+                        lab, logs.get().resolve(subject.name().toLowerCase(Locale.ROOT)));
             }
         } catch (IOException e) {
             System.err.println(
-                    "benchmarks/run: could not save the logs or remove " + lab.directory() + ": " + e);
+                    "benchmarks/run: could not save the logs or remove "
+                            + lab.directory()
+                            + ": "
+                            + e);
         }
     }
 }

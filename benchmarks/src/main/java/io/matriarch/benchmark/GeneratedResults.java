@@ -81,7 +81,8 @@ record GeneratedResults(Duration lease, List<IdleMember> idle, List<Outage> outa
         OptionalDouble theirs = meanCpu(other);
         if (ours.isPresent() && theirs.isPresent()) {
             double ratio = ours.getAsDouble() / theirs.getAsDouble();
-            String text = "idle CPU of the mean member: %.2f times that of %s (target: at most %.2f)";
+            String text =
+                    "idle CPU of the mean member: %.2f times that of %s (target: at most %.2f)";
             marks.add(new Mark(format(text, ratio, other.title(), limit), ratio <= limit));
         }
     }
@@ -94,7 +95,8 @@ record GeneratedResults(Duration lease, List<IdleMember> idle, List<Outage> outa
     String text() {
         StringBuilder text = new StringBuilder();
         if (!idle.isEmpty()) {
-            text.append("| Idle | Member | CPU, s per minute | RSS, MiB | Written, KiB per minute |\n");
+            text.append(
+                    "| Idle | Member | CPU, s per minute | RSS, MiB | Written, KiB per minute |\n");
             text.append("|---|---|---|---|---|\n");
             for (Subject subject : Subject.values()) {
                 text.append(idleRows(subject));
@@ -168,7 +170,8 @@ record GeneratedResults(Duration lease, List<IdleMember> idle, List<Outage> outa
                 .toList();
     }
 
-    private static OptionalDouble mean(List<IdleMember> members, ToDoubleFunction<HostUse.Rate> of) {
+    private static OptionalDouble mean(
+            List<IdleMember> members, ToDoubleFunction<HostUse.Rate> of) {
         return members.stream().map(IdleMember::use).mapToDouble(of).average();
     }
 

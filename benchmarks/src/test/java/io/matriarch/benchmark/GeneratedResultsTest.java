@@ -25,13 +25,16 @@ class GeneratedResultsTest {
     /** The first member is the leader, and the second is the DCS leader. */
     private void idleCpu(Subject subject, double... seconds) {
         for (int i = 0; i < seconds.length; i++) {
-            idle.add(new IdleMember(subject, i == 0, i == 1, new HostUse.Rate(seconds[i], 100, 50)));
+            idle.add(
+                    new IdleMember(subject, i == 0, i == 1, new HostUse.Rate(seconds[i], 100, 50)));
         }
     }
 
-    private void outage(Subject subject, Fault fault, long millis, long overlap, OptionalLong exit) {
+    private void outage(
+            Subject subject, Fault fault, long millis, long overlap, OptionalLong exit) {
         Product product = subject == Subject.PATRONI ? Product.PEER : Product.MATRIARCH;
-        Round round = new Round(product, fault, "node1", "node2", millis * MILLI, overlap, 0, exit, 0);
+        Round round =
+                new Round(product, fault, "node1", "node2", millis * MILLI, overlap, 0, exit, 0);
         outages.add(new Outage(subject, outages.isEmpty(), round));
     }
 

@@ -24,7 +24,7 @@ class ResultsTest {
                             outage * 1_000_000,
                             0,
                             5_000_000_000L,
-OptionalLong.empty(),
+                            OptionalLong.empty(),
                             0));
         }
     }
@@ -72,7 +72,17 @@ OptionalLong.empty(),
 
     @Test
     void twoPrimariesAreNeverPassedOver() {
-        rounds.add(new Round(Product.MATRIARCH, Fault.SWITCHOVER, "node1", "node2", 1, 2, 3, OptionalLong.empty(), 0));
+        rounds.add(
+                new Round(
+                        Product.MATRIARCH,
+                        Fault.SWITCHOVER,
+                        "node1",
+                        "node2",
+                        1,
+                        2,
+                        3,
+                        OptionalLong.empty(),
+                        0));
 
         assertThat(notMet()).singleElement().asString().contains("with split-brain: 1");
     }

@@ -79,14 +79,23 @@ final class EtcdCluster implements LabStore {
         return Optional.ofNullable(servers.get(member));
     }
 
-    /** The cluster member on whose host etcd's leader runs. Every etcd member must be running. */
-    Optional<String> leader() throws IOException, InterruptedException {
+    /**
+     * The cluster member on whose host etcd's leader runs.
+     *
+     * @throws IOException if an etcd member is down or knows no leader
+     */
+    String leader() throws IOException, InterruptedException {
+        Optional<String> leader = Optional.empty();
         for (String member : ports.keySet()) {
-            if (metricsOf(member).lines().anyMatch("etcd_server_is_leader 1"::equals)) {
-                return Optional.of(member);
+            List<String> metrics = metricsOf(member).lines().toList();
+            if (!metrics.contains("etcd_server_has_leader 1")) {
+                throw new IOException("the etcd member of " + member + " has no leader");
+            }
+            if (metrics.contains("etcd_server_is_leader 1")) {
+                leader = Optional.of(member);
             }
         }
-        return Optional.empty();
+        return leader.orElseThrow(() -> new IOException("no etcd member is the leader"));
     }
 
     @Override
@@ -141,7 +150,8 @@ final class EtcdCluster implements LabStore {
     }
 
     private String metricsOf(String member) throws IOException, InterruptedException {
-        return PlainHttp.get(URI.create("http://" + HOST + ports.get(member).metrics() + "/metrics"));
+        return PlainHttp.get(
+                URI.create("http://" + HOST + ports.get(member).metrics() + "/metrics"));
     }
 
     private Path caFile() {

@@ -35,7 +35,9 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
         return directory(scratch).resolve(ClusterConfigs.CA_CERTIFICATE);
     }
 
-    /** The REST API uses plain HTTP, because a browser would not trust the CA of the status page. */
+    /**
+     * The REST API uses plain HTTP, because a browser would not trust the CA of the status page.
+     */
     void writeForDemo() throws IOException {
         LabPlan plan = lab.plan();
         List<String> urls =
@@ -44,7 +46,8 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
                         .toList();
         Map<String, Object> ctl = Map.of("ctl", Map.of("members", urls));
         // A null removes the setting.
-        Map<String, Object> plainHttp = Map.of("restapi", Collections.singletonMap("certfile", null));
+        Map<String, Object> plainHttp =
+                Map.of("restapi", Collections.singletonMap("certfile", null));
         write(
                 Map.of("loop_wait", plan.loopWait(), "retry_timeout", plan.retryTimeout()),
                 List.of(TTL, ctl, plainHttp),

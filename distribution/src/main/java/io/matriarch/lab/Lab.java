@@ -43,7 +43,13 @@ public final class Lab implements AutoCloseable {
     private Optional<Peer> peer = Optional.empty();
     private boolean closed;
 
-    private Lab(LabPlan plan, boolean tls, Binaries binaries, Account account, Scratch scratch, Path home)
+    private Lab(
+            LabPlan plan,
+            boolean tls,
+            Binaries binaries,
+            Account account,
+            Scratch scratch,
+            Path home)
             throws IOException, LabException {
         this.plan = plan;
         this.tls = tls;
@@ -327,29 +333,36 @@ public final class Lab implements AutoCloseable {
     }
 
     /**
-     * The member on whose host the leader of embedded Raft or of etcd runs. Empty during an
-     * election, and if the DCS does not run on the members' hosts.
+     * Waits until the voter on every host has joined embedded Raft or etcd. A restarted member can
+     * stream from the primary before that. Only for a lab from {@link #prepareWithTls}.
+     *
+     * @return the member on whose host the leader of the DCS runs
      */
-    public Optional<String> dcsLeader() throws LabException, InterruptedException {
-        if (store instanceof EtcdCluster etcd) {
+    public String awaitDcsLeader(Duration patience) throws LabException, InterruptedException {
+        long since = System.nanoTime();
+        while (true) {
             try {
-                return etcd.leader();
+                return store instanceof EtcdCluster etcd ? etcd.leader() : raftLeader();
             } catch (IOException e) {
-                throw new LabException("could not read the metrics of etcd: " + e.getMessage(), e);
+                if (System.nanoTime() - since > patience.toNanos()) {
+                    throw new LabException(store.title() + " is not healthy: " + e.getMessage(), e);
+                }
+            }
+            TimeUnit.SECONDS.sleep(1);
+        }
+    }
+
+    private String raftLeader() throws IOException, LabException, InterruptedException {
+        String status = tool("", "raft", "status").output();
+        long followers = status.lines().filter(row -> row.contains("| follower ")).count();
+        for (LabMember member : members()) {
+            String leads = ".*:" + member.storePort() + " .*\\| leader .*";
+            if (followers == members.size() - 1
+                    && status.lines().anyMatch(row -> row.matches(leads))) {
+                return member.name();
             }
         }
-        if (plan.store().isApart()) {
-            return Optional.empty();
-        }
-        ToolRun status = tool("", "raft", "status");
-        if (status.code() != 0) {
-            throw new LabException("could not read the status of embedded Raft: " + status.output());
-        }
-        List<String> rows = status.output().lines().filter(row -> row.contains("| leader ")).toList();
-        return members().stream()
-                .filter(it -> rows.stream().anyMatch(row -> row.contains(":" + it.storePort() + " ")))
-                .map(LabMember::name)
-                .findFirst();
+        throw new IOException(status);
     }
 
     /** What the store is, for people. */

@@ -18,7 +18,8 @@ public record HostUse(long at, Duration cpu, long residentKb, long writtenBytes)
     private static final double KIB = 1024;
 
     /** The usage between two readings. The RSS is that of the later reading. */
-    public record Rate(double cpuSecondsPerMinute, double residentMib, double writtenKibPerMinute) {}
+    public record Rate(
+            double cpuSecondsPerMinute, double residentMib, double writtenKibPerMinute) {}
 
     public static HostUse of(Lab lab, String member) throws LabException {
         List<Process> processes = new ArrayList<>(List.of(lab.daemon(member)));
