@@ -18,6 +18,12 @@ final class ChosenCells {
     private static final HostFault POWER_LOSS = new PowerLoss();
     private static final HostFault SLOW_VOTER = new SlowVoter(Duration.ofSeconds(1));
     private static final HostFault QUOTA = new CpuQuota(12);
+
+    /**
+     * A renewal lets the primary run for 8 s, and up to 2 s of that are over when a pause begins.
+     */
+    private static final HostFault SAFE_PAUSE = new Pause(Duration.ofSeconds(5));
+
     private static final HostFault SHORT_PAUSE = new Pause(Duration.ofSeconds(6));
     private static final HostFault LONG_PAUSE = new Pause(Duration.ofSeconds(9));
     private static final HostFault FLAPPING = new NetworkFault.FlappingLink();
@@ -55,7 +61,8 @@ final class ChosenCells {
                     new Cell(LONG_PAUSE, SYNC, SYNC),
                     new Cell(FLAPPING, REPLICA, REPLICA),
                     new Cell(FLAPPING, SYNC, SYNC).with(Limits.SAME_PRIMARY),
-                    new Cell(SHORT_PAUSE, PRIMARY, REPLICA).with(Limits.SAME_PRIMARY),
+                    new Cell(SAFE_PAUSE, PRIMARY, REPLICA).with(Limits.SAME_PRIMARY),
+                    new Cell(SHORT_PAUSE, PRIMARY, REPLICA).with(Limits.ANY_PRIMARY),
                     new Cell(SHORT_PAUSE, PRIMARY, PRIMARY).with(Limits.ANY_PRIMARY),
                     new Cell(LONG_PAUSE, PRIMARY, REPLICA).with(Limits.ANY_PRIMARY),
                     new Cell(LONG_PAUSE, PRIMARY, PRIMARY).with(Limits.ANY_PRIMARY),

@@ -134,8 +134,8 @@ interface LocalFault extends HostFault {
 
     /** The daemon gets SIGTERM, as from {@code systemctl stop}. etcd keeps running. */
     record StoppedDaemon() implements LocalFault {
-        /** A Raft election takes longer, because it begins with a timeout. */
-        private static final Duration LONGEST_TRANSFER = Duration.ofMillis(500);
+        /** The shortest election timeout of embedded Raft. */
+        private static final Duration LONGEST_TRANSFER = Duration.ofSeconds(1);
 
         @Override
         public String label() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +72,12 @@ final class MatriarchOnRaft implements HaSoftware {
             throw new IOException("could not watch the Raft leader: " + response);
         }
         action.run();
-        return Optional.of(Duration.parse(request(RaftLeaderTransfer.END_WATCH)));
+        String result = request(RaftLeaderTransfer.END_WATCH);
+        try {
+            return Optional.of(Duration.parse(result));
+        } catch (DateTimeParseException e) {
+            throw new IOException("could not watch the Raft leader: " + result, e);
+        }
     }
 
     private String request(String line) throws IOException {

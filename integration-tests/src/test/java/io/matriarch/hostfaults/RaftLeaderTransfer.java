@@ -58,8 +58,7 @@ final class RaftLeaderTransfer {
      * <p>The line {@link #WATCH} starts a {@link RaftLeaderWatch}, and {@link #END_WATCH} prints
      * its result.
      */
-    public static void main(String[] arguments)
-            throws IOException, GeneralSecurityException, InterruptedException {
+    public static void main(String[] arguments) throws IOException, GeneralSecurityException {
         Security.setProperty("networkaddress.cache.ttl", "0");
         // By default, Logback would write to standard output.
         ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger("ROOT").setLevel(Level.OFF);

@@ -2,7 +2,6 @@ package io.matriarch.hostfaults;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,11 +22,12 @@ final class RaftLeaderWatch {
         boolean leads(String host) throws IOException;
     }
 
+    private record LeaderResponse(String host, long time) {}
+
     private final ScheduledExecutorService threads =
             Executors.newScheduledThreadPool(FaultyHosts.NAMES.size());
-    private final Queue<Long> leaderResponses = new ConcurrentLinkedQueue<>();
+    private final Queue<LeaderResponse> leaderResponses = new ConcurrentLinkedQueue<>();
     private final Set<String> responding = ConcurrentHashMap.newKeySet();
-    private final long start;
 
     /** Returns when each voter has responded, so that no TLS handshake is measured. */
     RaftLeaderWatch(Voters voters) {
@@ -38,13 +38,12 @@ final class RaftLeaderWatch {
         Awaitility.await("a response from each voter")
                 .atMost(TIMEOUT)
                 .until(() -> responding.containsAll(FaultyHosts.NAMES));
-        start = System.nanoTime();
     }
 
     private void poll(Voters voters, String host) {
         try {
             if (voters.leads(host)) {
-                leaderResponses.add(System.nanoTime());
+                leaderResponses.add(new LeaderResponse(host, System.nanoTime()));
             }
             responding.add(host);
         } catch (IOException | StatusRuntimeException e) {
@@ -52,15 +51,26 @@ final class RaftLeaderWatch {
         }
     }
 
-    /** Waits for a leader, and returns the longest time without one. */
-    Duration end() throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    /** Waits for a leader, and returns the longest time between one leader and the next. */
+    Duration end() {
         int responses = leaderResponses.size();
-        while (leaderResponses.size() == responses && System.nanoTime() - deadline < 0) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        try {
+            Awaitility.await("a Raft leader")
+                    .atMost(TIMEOUT)
+                    .until(() -> leaderResponses.size() > responses);
+        } finally {
+            threads.shutdown();
         }
-        threads.shutdown();
-        return WritePauses.between(start, System.nanoTime(), List.copyOf(leaderResponses))
-                .longest();
+        Duration longest = Duration.ZERO;
+        LeaderResponse last = leaderResponses.element();
+        for (LeaderResponse next : leaderResponses) {
+            Duration gap = Duration.ofNanos(next.time() - last.time());
+            // A leader that only responds late is no change of the leader.
+            if (!next.host().equals(last.host()) && gap.compareTo(longest) > 0) {
+                longest = gap;
+            }
+            last = next;
+        }
+        return longest;
     }
 }
