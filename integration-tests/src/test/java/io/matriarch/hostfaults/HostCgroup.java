@@ -101,7 +101,11 @@ final class HostCgroup implements AutoCloseable {
     public void close() throws IOException {
         kill();
         for (Path directory : directories()) {
-            Files.delete(directory);
+            // The group can still be busy just after its list of processes has become empty.
+            Awaitility.await("the removal of " + directory)
+                    .pollInterval(POLL_INTERVAL)
+                    .atMost(TIMEOUT)
+                    .until(() -> directory.toFile().delete());
         }
     }
 }
