@@ -138,7 +138,6 @@ public final class MemberProcess {
     private int runOpened() throws StartFailure {
         LocalConfig config = local.config();
         LOG.info("starting Matriarch {} as member {}", Product.version(), config.name());
-        openClients();
         RestAddress.check(local.restapi());
         DecisionLane decision = new DecisionLane();
         // Closed last: it waits for the next primary, and by then this member must be out of the
@@ -162,6 +161,8 @@ public final class MemberProcess {
         closing(() -> successorQuorum.ifPresent(SuccessorQuorum::awaitTakeover));
         // Otherwise the HA loop would report the closed DCS, and the cluster without its leader.
         closing(decision::finish);
+        // After the DCS, because the leader's lease may depend on the Raft voter of this daemon.
+        openClients();
         reloadable(new StoreSection(dcs::reload, config.dcs()));
         ClusterStore store =
                 new ClusterStore(dcs, config.scope(), decision, () -> retryTimeout(first));
