@@ -3,6 +3,7 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.decide.problems.ProblemFacts;
 import io.matriarch.engine.decide.problems.ProblemTracker;
 import io.matriarch.engine.decide.problems.Problems;
+import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Problem;
@@ -137,6 +138,10 @@ final class ProblemMonitor {
             return;
         }
         Situation s = known.get();
+        if (requests.isEmpty() && s.ordered(Order.Shutdown.class)) {
+            // A daemon that is stopping would report its own planned stop as an outage.
+            return;
+        }
         boolean asksMembers =
                 !requests.isEmpty()
                         || Problems.needsSurvey(s, tracker)
