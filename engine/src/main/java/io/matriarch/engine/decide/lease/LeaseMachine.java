@@ -1,6 +1,5 @@
 package io.matriarch.engine.decide.lease;
 
-import io.matriarch.engine.decide.lease.LeaseMemory.Limit;
 import io.matriarch.engine.decide.lease.LeaseMemory.Renewals;
 import io.matriarch.engine.decide.lease.LeaseMemory.Request;
 import io.matriarch.engine.port.StoreAnswer;
@@ -174,7 +173,7 @@ public final class LeaseMachine {
 
     private void renewalEnded(StoreAnswer<Outcome<Lease>> response) {
         Request ended = endRequest();
-        Optional<Lease> granted = granted(ended, response);
+        Optional<Lease> granted = granted(response);
         if (ended.obsolete()) {
             if (ended.renewalWaits()) {
                 renew();
@@ -245,7 +244,7 @@ public final class LeaseMachine {
 
     private void acquireEnded(StoreAnswer<Outcome<Lease>> response) {
         Request ended = endRequest();
-        Optional<Lease> granted = granted(ended, response);
+        Optional<Lease> granted = granted(response);
         if (granted.isPresent() && !ended.obsolete()) {
             renewals = renewals.withStopped(false);
             effects.add(new LeaseEffect.ReportInterruption());
@@ -329,24 +328,14 @@ public final class LeaseMachine {
         }
     }
 
-    /** From now on, a renewal may shorten the lease in the DCS even if its response is lost. */
     private void limitTo(Duration ttl) {
-        request = request.map(it -> it.limitedTo(ttl, now));
+        TtlLimit limit = TtlLimit.from(now, ttl);
+        request = request.map(it -> it.limitedTo(limit));
         if (status.lease().isEmpty() || haveWritesEnded()) {
             return;
         }
-        Duration shorter = LeaseStatus.min(ttl, status.effectiveTtl());
-        // The smaller margin of a shorter ttl must not postpone the end of writes.
-        long left = status.writesEndAt() - now + LeaseStatus.none(shorter).margin().toNanos();
-        long end = now + Math.min(left, ttl.toNanos());
         LeaseStatus before = status;
-        status =
-                new LeaseStatus(
-                        before.state(),
-                        before.lease().map(it -> limited(it, end)),
-                        shorter,
-                        before.found(),
-                        before.acknowledgements().limitedTo(end));
+        status = limit.applyTo(status);
         if (!status.equals(before)) {
             arm();
             if (status.held()) {
@@ -368,7 +357,7 @@ public final class LeaseMachine {
         if (inherited && received.agreedAt().isPresent()) {
             // No other member has led since the previous daemon, so its lease is now this one's.
             long validUntil = inheritedUntil + status.margin().toNanos();
-            Optional<Lease> lease = status.lease().map(it -> limited(it, validUntil));
+            Optional<Lease> lease = status.lease().map(it -> TtlLimit.endingBy(it, validUntil));
             status = new LeaseStatus(LeaseState.UNCONFIRMED, lease, status.effectiveTtl(), true);
             setTimer(retryDelay());
         }
@@ -398,16 +387,17 @@ public final class LeaseMachine {
     // ---- shared steps
 
     private void hold(Lease lease, boolean found, Request ended) {
-        Duration reported = ttlOf(Optional.of(lease));
-        Duration ttl = LeaseStatus.min(reported, ended.limit().map(Limit::ttl).orElse(reported));
-        enter(new LeaseStatus(LeaseState.HELD, Optional.of(lease), ttl, found));
+        Duration reported = TtlLimit.ttlOf(Optional.of(lease), status, context);
+        LeaseStatus granted = new LeaseStatus(LeaseState.HELD, Optional.of(lease), reported, found);
+        enter(ended.limit().map(limit -> limit.applyTo(granted)).orElse(granted));
+        Duration ttl = status.effectiveTtl();
         Duration interval = ttl.dividedBy(ttl.compareTo(SHORT_TTL) < 0 ? 5 : 3);
         setTimerAfter(ended, LeaseStatus.min(interval, context.loopWait()));
         arm();
     }
 
     private void enter(LeaseState state, Optional<Lease> lease, boolean found) {
-        enter(new LeaseStatus(state, lease, ttlOf(lease), found));
+        enter(new LeaseStatus(state, lease, TtlLimit.ttlOf(lease, status, context), found));
     }
 
     /** Failsafe acknowledgements count only while the lease stays held. */
@@ -418,18 +408,6 @@ public final class LeaseMachine {
                 status.held() && next.held()
                         ? next.with(next.state() == LeaseState.HELD ? last.settled() : last)
                         : next;
-    }
-
-    /**
-     * While the ttl changes, a backend can report a longer one than the lease has. The time for the
-     * shutdown grows with the ttl, and would then use up the whole lease.
-     */
-    private Duration ttlOf(Optional<Lease> lease) {
-        Duration last = status.effectiveTtl();
-        boolean notLonger =
-                status.lease().isPresent()
-                        && lease.filter(it -> it.validUntil() - now <= last.toNanos()).isPresent();
-        return notLonger ? LeaseStatus.min(last, context.effectiveTtl()) : context.effectiveTtl();
     }
 
     private void arm() {
@@ -457,21 +435,7 @@ public final class LeaseMachine {
         return ended;
     }
 
-    private static Optional<Lease> granted(Request ended, StoreAnswer<Outcome<Lease>> response) {
-        return response.answer()
-                .flatMap(outcome -> outcome.applied())
-                .map(
-                        lease ->
-                                limited(
-                                        lease,
-                                        ended.limit()
-                                                .map(Limit::until)
-                                                .orElse(lease.validUntil())));
-    }
-
-    private static Lease limited(Lease lease, long latest) {
-        return lease.validUntil() - latest > 0
-                ? new Lease(lease.member(), lease.epoch(), latest, lease.version())
-                : lease;
+    private static Optional<Lease> granted(StoreAnswer<Outcome<Lease>> response) {
+        return response.answer().flatMap(outcome -> outcome.applied());
     }
 }

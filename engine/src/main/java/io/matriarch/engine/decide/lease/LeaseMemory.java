@@ -28,7 +28,7 @@ public record LeaseMemory(
      * @param limit the ttl has changed since
      * @param renewalWaits a renewal has become due meanwhile
      */
-    record Request(long startedAt, boolean obsolete, Optional<Limit> limit, boolean renewalWaits) {
+    record Request(long startedAt, boolean obsolete, Optional<TtlLimit> limit, boolean renewalWaits) {
         Request(long startedAt) {
             this(startedAt, false, Optional.empty(), false);
         }
@@ -37,21 +37,14 @@ public record LeaseMemory(
             return new Request(startedAt, true, limit, false);
         }
 
-        Request limitedTo(Duration ttl, long now) {
-            return new Request(
-                    startedAt,
-                    obsolete,
-                    Optional.of(new Limit(ttl, now + ttl.toNanos())),
-                    renewalWaits);
+        Request limitedTo(TtlLimit next) {
+            return new Request(startedAt, obsolete, Optional.of(next), renewalWaits);
         }
 
         Request withRenewalWaiting() {
             return new Request(startedAt, obsolete, limit, true);
         }
     }
-
-    /** The new ttl, and the instant until which a lease that was requested earlier counts. */
-    record Limit(Duration ttl, long until) {}
 
     /**
      * @param lastSentAt when the last renewal was sent
