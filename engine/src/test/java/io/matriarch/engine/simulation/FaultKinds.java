@@ -57,10 +57,9 @@ final class FaultKinds {
                 dcsLink("drop-some-dcs-replies", link -> link.lose(0.3)),
                 dcsLink("refuse-dcs-connections", StoreLink::refuse),
                 dcsLink("slow-dcs-link", StoreLink::slowDown),
-                of(
-                                "delay-lease-requests MEMBER SECONDS",
-                                c -> c.node().storeLink().delayLease(c.seconds()))
-                        .endedBy(c -> c.node().storeLink().delayLease(Duration.ZERO)),
+                delay("delay-lease-requests", StoreLink::delayLease),
+                delay("apply-ttl-late", StoreLink::applyTtlLate),
+                delay("report-ttl-late", StoreLink::reportTtlLate),
                 dcsLink(
                         "cut-dcs-link",
                         link -> {
@@ -81,6 +80,8 @@ final class FaultKinds {
                 dcsOutage("slow-dcs", StoreService.State.SLOW),
                 dcsOutage("stop-dcs", StoreService.State.STOPPED),
                 dcsOutage("freeze-dcs", StoreService.State.FROZEN),
+                of("slow-dcs-commits", c -> c.dcs().commitSlowly(true))
+                        .endedBy(c -> c.dcs().commitSlowly(false)),
                 of("expire-lease", c -> c.dcs().endLeaseEarly()),
                 of("extend-leases SECONDS", c -> c.dcs().prolongLeases(c.seconds())),
                 of("back-up-dcs NEW_BACKUP", c -> c.faults().backUpDcs(c.argument())),
@@ -182,6 +183,7 @@ final class FaultKinds {
                 of(
                         "promote-restored-copy",
                         c -> c.cluster().fleet().archive().promoteRestoredCopy()),
+                of("lose-saved-config MEMBER", c -> c.server().remember(Map.of())),
                 of("take-snapshot MEMBER", c -> c.faults().takeSnapshot(c.node())),
                 of("start-snapshot-elsewhere MEMBER", c -> c.faults().startCopy(c.node()))
                         .endedBy(c -> c.faults().stopCopies()),
@@ -243,6 +245,11 @@ final class FaultKinds {
     private static FaultKind dcsLink(String name, Consumer<StoreLink> begin) {
         return onNode(name, node -> begin.accept(node.storeLink()), Faults::repairDcsLink)
                 .inSeeds(10, 500, 60_000);
+    }
+
+    private static FaultKind delay(String name, BiConsumer<StoreLink, Duration> set) {
+        return of(name + " MEMBER SECONDS", c -> set.accept(c.node().storeLink(), c.seconds()))
+                .endedBy(c -> set.accept(c.node().storeLink(), Duration.ZERO));
     }
 
     private interface LinkChange {

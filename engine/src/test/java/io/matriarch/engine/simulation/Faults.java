@@ -281,6 +281,7 @@ final class Faults {
         cluster.fleet().permanentSlots().renameDatabase(false);
         cluster.store().prolongLeases(Duration.ZERO);
         cluster.store().set(StoreService.State.HEALTHY);
+        cluster.store().commitSlowly(false);
         pause(false);
         for (Node node : cluster.nodes()) {
             heal(node.server().tempo());

@@ -34,7 +34,7 @@ final class StoreClient implements StorePort {
     private final Node node;
     private final Observer observer;
     private final DaemonLane lane;
-    private Dcs dcs;
+    private LateTtlDcs dcs;
     private final Map<Lane, Deque<Call<?>>> waiting = new EnumMap<>(Lane.class);
     private long sendingAt;
     private boolean missedHints;
@@ -51,22 +51,22 @@ final class StoreClient implements StorePort {
         Settings initial =
                 DynamicConfig.atStartup(
                         node.options().bootstrap().orElseThrow(), node.server().remembered());
-        connect(initial.ttl(), initial);
-        service.onReplacement(() -> connect(dcs.traits().effectiveTtl(), initial));
+        connect(new DcsSettings(initial.ttl(), initial.loopWait(), initial.retryTimeout()));
+        service.onReplacement(() -> connect(dcs.wanted()));
         for (Lane each : Lane.values()) {
             waiting.put(each, new ArrayDeque<>());
         }
     }
 
-    private void connect(Duration ttl, Settings initial) {
-        DcsSettings timing = new DcsSettings(ttl, initial.loopWait(), initial.retryTimeout());
+    private void connect(DcsSettings timing) {
         Ticker sending = () -> sendingAt;
         missedHints = dcs != null;
-        dcs =
+        Dcs opened =
                 service.provider()
                         .open(
                                 service.config(Optional.of(node.name()), timing, sending),
                                 this::hint);
+        dcs = new LateTtlDcs(opened, timing, world, node.storeLink());
     }
 
     void listen(Consumer<Set<EntryKind>> to) {
@@ -174,7 +174,8 @@ final class StoreClient implements StorePort {
             if (link.refuses() || service.state() == StoreService.State.STOPPED) {
                 lane.timer(noise.millis(1, 30), () -> giveUp(true));
             } else if (link.requestsPass() && service.serves()) {
-                world.after(latency() + link.delay(on).toNanos(), this::arrive);
+                long commit = service.commitsSlowly() ? noise.millis(1_000, 3_000) : 0;
+                world.after(latency() + link.delay(on).toNanos() + commit, this::arrive);
             } else if (noise.chance(0.3)) {
                 // Retransmitted for a while: it may still get through, perhaps too late.
                 world.after(noise.millis(100, 45_000), this::arrive);

@@ -12,6 +12,8 @@ final class StoreLink {
     private boolean readsHang;
     private double lossRate;
     private Duration leaseDelay = Duration.ZERO;
+    private Duration ttlDelay = Duration.ZERO;
+    private Duration ttlReportDelay = Duration.ZERO;
 
     /** Requests, and with them everything, vanish. */
     void cutRequests() {
@@ -41,6 +43,24 @@ final class StoreLink {
         return lane == StorePort.Lane.LEASE ? leaseDelay : Duration.ZERO;
     }
 
+    /** A new ttl takes effect this long after the daemon has configured it. */
+    void applyTtlLate(Duration delay) {
+        ttlDelay = delay;
+    }
+
+    Duration ttlDelay() {
+        return ttlDelay;
+    }
+
+    /** The client reports the old ttl for this long after the new one has taken effect. */
+    void reportTtlLate(Duration delay) {
+        ttlReportDelay = delay;
+    }
+
+    Duration ttlReportDelay() {
+        return ttlReportDelay;
+    }
+
     /** Connections are refused at once. */
     void refuse() {
         refuses = true;
@@ -62,6 +82,8 @@ final class StoreLink {
         slow = false;
         readsHang = false;
         lossRate = 0;
+        ttlDelay = Duration.ZERO;
+        ttlReportDelay = Duration.ZERO;
         leaseDelay = Duration.ZERO;
     }
 

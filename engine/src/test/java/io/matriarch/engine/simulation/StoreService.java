@@ -56,6 +56,7 @@ final class StoreService {
     private String note = "";
     private String failsafeText = "";
     private Set<String> failsafe = Set.of();
+    private boolean slowCommits;
     private boolean paused;
     private long pauseEndedAt = Long.MIN_VALUE / 2;
     private long pauseBeganAt = Long.MIN_VALUE / 2;
@@ -235,6 +236,15 @@ final class StoreService {
             prolongLeases(Duration.ZERO);
             List.copyOf(onRecovery).forEach(Runnable::run);
         }
+    }
+
+    /** Each call, also a read, takes 1 to 3 s longer. */
+    void commitSlowly(boolean on) {
+        slowCommits = on;
+    }
+
+    boolean commitsSlowly() {
+        return slowCommits;
     }
 
     void onRecovery(Runnable task) {
