@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Carries out the routine work that {@link Upkeep} and {@link LeaderStatus} decide on: the member
@@ -50,6 +51,7 @@ final class Bookkeeper {
     Bookkeeper(
             Scheduler scheduler,
             StorePort store,
+            Supplier<Duration> timeout,
             PostgresPorts postgres,
             Configuration configuration,
             FailsafeKey failsafe,
@@ -61,12 +63,12 @@ final class Bookkeeper {
         this.configuration = configuration;
         this.checkpoint = new TimelineCheckpoint(scheduler, postgres.actions(), changed);
         this.failsafe = failsafe;
-        this.history = new TimelineHistory(scheduler, store, postgres.observation(), configuration);
+        this.history = new TimelineHistory(scheduler, store, timeout, postgres.observation(), configuration);
         this.publisher =
                 new Publisher(
                         scheduler,
                         store,
-                        () -> configuration.settings().retryTimeout(),
+                        timeout,
                         published,
                         announcer::published);
         this.announcer = announcer;
@@ -142,14 +144,14 @@ final class Bookkeeper {
                 : view.withStatus(view.status().withSlots(failsafeSlots));
     }
 
-    /** The keys that are written with a renewal. */
-    LeaderUpdate leaderUpdate(Situation s) {
+    /** The keys that are written with a renewal that has this timeout. */
+    LeaderUpdate leaderUpdate(Situation s, Duration timeout) {
         if (!StandbyCluster.runsInLeaderRole(s)) {
             return LeaderUpdate.NONE;
         }
         Optional<ClusterStatus> status = LeaderStatus.next(s, retained.names());
         status.ifPresent(sent -> lastStatus = LeaderStatus.sent(s, sent));
-        return new LeaderUpdate(status.map(ClusterCodec::status), failsafe.update());
+        return new LeaderUpdate(status.map(ClusterCodec::status), failsafe.update(timeout));
     }
 
     /**

@@ -17,7 +17,9 @@ import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,9 @@ final class DcsWriter {
     /** The time until the next poll after a write without a response. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
+    private record Write(EntryKind key, Optional<Value> value, Guard guard) {}
+
+    private final Set<Write> inFlight = new HashSet<>();
     private final Scheduler scheduler;
     private final Inputs inputs;
     private final LeaseGuard lease;
@@ -97,11 +102,18 @@ final class DcsWriter {
             Optional<Value> value,
             Guard guard,
             Consumer<StoreAnswer<Outcome<Version>>> onAnswer) {
+        Write write = new Write(key, value, guard);
+        // Each cycle decides on the same write until the DCS has responded. The /sync key is an
+        // exception: the core tracks that write, and needs a response to each.
+        if (key != EntryKind.SYNC && !inFlight.add(write)) {
+            return;
+        }
         inputs.dcs.submit(
                 StorePort.Lane.VIEW,
-                inputs.settings().retryTimeout(),
+                inputs.dcsTimeout().current(),
                 (dcs, deadline) -> dcs.write(key, value, guard, deadline),
                 answer -> {
+                    inFlight.remove(write);
                     onAnswer.accept(answer);
                     written(key, value, answer);
                 });

@@ -34,7 +34,7 @@ final class FailsafeKey {
     private Map<String, String> noted;
     private boolean led;
 
-    /** What was written and perhaps not read yet, and when last; the newest comes last. */
+    /** What was written and perhaps not read yet, with its latest deadline; the newest is last. */
     private final Map<Map<String, String>, Long> written = new LinkedHashMap<>();
 
     private final Map<String, Long> heard = new HashMap<>();
@@ -61,8 +61,7 @@ final class FailsafeKey {
      * @param leads whether this member sees to the key
      */
     void see(ClusterView view, boolean leads) {
-        Duration open = configuration.settings().retryTimeout().plus(LATE);
-        long over = view.snapshot().sentAt() - open.toNanos();
+        long over = view.snapshot().sentAt() - LATE.toNanos();
         written.values().removeIf(at -> at - over < 0);
         read = view.failsafe();
         wanted = leads && configuration.settings().failsafeMode() ? present(view) : read;
@@ -123,14 +122,15 @@ final class FailsafeKey {
         return configuration.options().name();
     }
 
-    /** What a leader writes with a renewal; empty if the key says it already. */
-    Optional<Value> update() {
+    /** What a leader writes with a renewal that has this timeout; empty if the key is current. */
+    Optional<Value> update(Duration timeout) {
         if (!isDue()) {
             return Optional.empty();
         }
         // A silent store is told the same again and again.
+        long deadline = scheduler.nanos() + timeout.toNanos();
         written.remove(wanted);
-        written.put(wanted, scheduler.nanos());
+        written.put(wanted, deadline);
         return Optional.of(ClusterCodec.failsafe(wanted));
     }
 

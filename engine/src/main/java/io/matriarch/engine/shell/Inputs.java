@@ -1,5 +1,6 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.decide.lease.DcsTimeout;
 import io.matriarch.engine.decide.lease.LeaseStatus;
 import io.matriarch.engine.decide.loop.Event;
 import io.matriarch.engine.decide.state.Memory;
@@ -57,7 +58,7 @@ final class Inputs {
                         ports.peers(),
                         dcs.scope(),
                         name -> configuration.options().configuredMembers().containsKey(name));
-        views = new Views(scheduler, dcs, () -> settings().retryTimeout(), onRead, this::hasData);
+        views = new Views(scheduler, dcs, () -> dcsTimeout().current(), onRead, this::hasData);
         health =
                 new HealthMonitor(
                         scheduler,
@@ -73,6 +74,10 @@ final class Inputs {
         return configuration.settings();
     }
 
+    DcsTimeout dcsTimeout() {
+        return dcs.latency.timeout(settings(), ports.scheduler().nanos());
+    }
+
     String memberName() {
         return configuration.options().name();
     }
@@ -80,6 +85,11 @@ final class Inputs {
     /** No effect has made an observation stale. */
     boolean areUpToDate() {
         return views.settled() && locals.settled();
+    }
+
+    /** The next cycle waits for a read of the DCS, and for nothing else. */
+    boolean awaitOnlyDcs() {
+        return !views.settled() && locals.settled();
     }
 
     /** Another member may lead by now. If the DCS does not respond, the cycles go on without it. */
@@ -91,6 +101,19 @@ final class Inputs {
         } else {
             views.invalidate();
         }
+    }
+
+    /** A DCS that responds slowly gets as much more time as its timeout has grown. */
+    private OptionalLong unreachableSince() {
+        OptionalLong since = dcs.since();
+        DcsTimeout timeout = dcsTimeout();
+        if (since.isEmpty() || !timeout.slow()) {
+            return since;
+        }
+        long overdueAt = since.getAsLong() + timeout.current().minus(timeout.configured()).toNanos();
+        return ports.scheduler().nanos() - overdueAt < 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(overdueAt);
     }
 
     Optional<Situation> situation(
@@ -107,7 +130,7 @@ final class Inputs {
                         views.current(),
                         views.last(),
                         views.withLeader(),
-                        dcs.since(),
+                        unreachableSince(),
                         lease,
                         locals.current().get(),
                         locals.currentAt(),

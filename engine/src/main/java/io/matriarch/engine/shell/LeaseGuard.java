@@ -52,6 +52,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
     private final Bookkeeper books;
     private final TransitionLog transitions;
     private final Loop loop;
+    private final StallDetector stalls;
 
     private LeaseMemory memory;
     private Scheduler.Cancellable requestTimer = () -> {};
@@ -59,7 +60,6 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
     private Consumer<StoreAnswer<Outcome<Lease>>> onAcquired = response -> {};
     private Consumer<StoreAnswer<Outcome<Outcome.Done>>> onReleased = response -> {};
     private OptionalLong fencingSince = OptionalLong.empty();
-    private long lastCycleAt;
     private boolean suspended;
     private boolean ended;
 
@@ -78,7 +78,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
         this.loop = loop;
         this.memory = LeaseMemory.start(inputs.dcs.traits().effectiveTtl());
         this.failsafe = new FailsafeQuestions(scheduler, inputs.members, key, this);
-        this.lastCycleAt = scheduler.nanos();
+        this.stalls = new StallDetector(scheduler, inputs.settings(), inputs::awaitOnlyDcs);
     }
 
     @Override
@@ -94,8 +94,8 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
                 scheduler.nanos(),
                 inputs.dcs.traits().effectiveTtl(),
                 inputs.settings().loopWait(),
-                inputs.settings().retryTimeout(),
-                lastCycleAt,
+                inputs.dcsTimeout(),
+                stalls.progress(),
                 fencingSince);
     }
 
@@ -215,7 +215,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
     }
 
     private void sendRenewal(Duration timeout) {
-        LeaderUpdate update = loop.situation().map(books::leaderUpdate).orElse(LeaderUpdate.NONE);
+        LeaderUpdate update = loop.situation().map(s -> books.leaderUpdate(s, timeout)).orElse(LeaderUpdate.NONE);
         Snapshot seen =
                 inputs.views
                         .last()
@@ -231,7 +231,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
     private void sendAcquire(Snapshot electedIn, Consumer<StoreAnswer<Outcome<Lease>>> onResponse) {
         inputs.dcs.submit(
                 StorePort.Lane.LEASE,
-                inputs.settings().retryTimeout(),
+                inputs.dcsTimeout().current(),
                 (dcs, deadline) -> dcs.acquire(electedIn, deadline),
                 response -> {
                     send(new LeaseEvent.AcquireEnded(response));
@@ -244,7 +244,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
             Consumer<StoreAnswer<Outcome<Outcome.Done>>> onResponse) {
         inputs.dcs.submit(
                 StorePort.Lane.LEASE,
-                inputs.settings().retryTimeout(),
+                inputs.dcsTimeout().current(),
                 (dcs, deadline) -> dcs.release(release.lease(), release.status(), deadline),
                 response -> {
                     send(
@@ -294,7 +294,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
 
     /** The lease is renewed only as long as cycles complete. */
     void afterCycle() {
-        lastCycleAt = scheduler.nanos();
+        stalls.restart(inputs.settings());
     }
 
     /** The member has ended, and requests no more acknowledgements. */
@@ -308,7 +308,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
     public boolean needsOthers() {
         return !ended
                 && loop.situation().filter(Failsafe::needsAcknowledgements).isPresent()
-                && context().obstacle().isEmpty();
+                && context().obstacle(status()).isEmpty();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.decide.lease.LeaseEvent;
 import io.matriarch.engine.decide.loop.Event;
 import io.matriarch.engine.decide.loop.HaLoop;
+import io.matriarch.engine.decide.loop.HaState;
 import io.matriarch.engine.decide.loop.Safety;
 import io.matriarch.engine.decide.loop.Step;
 import io.matriarch.engine.decide.rules.Effect;
@@ -82,6 +83,7 @@ final class LoopDriver implements Loop {
                 new Bookkeeper(
                         scheduler,
                         inputs.dcs,
+                        () -> inputs.dcsTimeout().current(),
                         postgres,
                         inputs.configuration,
                         failsafeKey,
@@ -226,9 +228,26 @@ final class LoopDriver implements Loop {
     public void poll() {
         if (started && !ended.isDone()) {
             timers.looked();
-            inputs.views.refresh();
+            if (!mayPostponeRead()) {
+                inputs.views.refresh();
+            }
             inputs.locals.refresh();
         }
+    }
+
+    /**
+     * In a slow DCS, a routine read between two writes of a takeover delays the promotion by
+     * seconds. Those writes are conditional, so the view may get up to one lease old meanwhile.
+     */
+    private boolean mayPostponeRead() {
+        HaState state = log.last().state();
+        boolean takingOver =
+                state == HaState.PROMOTING || state == HaState.CAMPAIGNING && lease.mayLead();
+        long oldest = scheduler.nanos() - inputs.settings().ttl().toNanos();
+        return takingOver
+                && inputs.dcsTimeout().slow()
+                && inputs.views.settled()
+                && inputs.views.current().filter(it -> it.snapshot().sentAt() - oldest > 0).isPresent();
     }
 
     @Override

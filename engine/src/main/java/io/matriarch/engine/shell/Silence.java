@@ -8,6 +8,8 @@ import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Scope;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -18,11 +20,16 @@ import java.util.function.Consumer;
  * answered. Lives on the decision lane.
  */
 final class Silence implements StorePort {
+    final DcsLatency latency = new DcsLatency();
+
     private final Scheduler scheduler;
     private final StorePort store;
 
     /** When the questions that are under way were asked, and how many at that moment. */
     private final TreeMap<Long, Integer> asked = new TreeMap<>();
+
+    /** When the last call of each lane ended. The time in the queue is not the DCS's latency. */
+    private final Map<Lane, Long> endedAt = new EnumMap<>(Lane.class);
 
     private OptionalLong since = OptionalLong.empty();
 
@@ -63,6 +70,10 @@ final class Silence implements StorePort {
                 call,
                 answer -> {
                     asked.computeIfPresent(askedAt, (at, count) -> count > 1 ? count - 1 : null);
+                    long now = scheduler.nanos();
+                    long startedAt = Math.max(askedAt, endedAt.getOrDefault(lane, askedAt));
+                    endedAt.put(lane, now);
+                    latency.callEnded(startedAt, now, answer.answer().isPresent());
                     if (answer.answer().isPresent()) {
                         answered(askedAt);
                     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ final class TimelineHistory {
 
     private final Scheduler scheduler;
     private final StorePort store;
+    private final Supplier<Duration> timeout;
     private final ObservationPort postgres;
     private final Configuration configuration;
 
@@ -62,10 +64,12 @@ final class TimelineHistory {
     TimelineHistory(
             Scheduler scheduler,
             StorePort store,
+            Supplier<Duration> timeout,
             ObservationPort postgres,
             Configuration configuration) {
         this.scheduler = scheduler;
         this.store = store;
+        this.timeout = timeout;
         this.postgres = postgres;
         this.configuration = configuration;
     }
@@ -217,7 +221,7 @@ final class TimelineHistory {
             List<HistoryLine> lines, Guard guard, Consumer<StoreAnswer<Outcome<Version>>> to) {
         store.submit(
                 StorePort.Lane.VIEW,
-                configuration.settings().retryTimeout(),
+                timeout.get(),
                 (dcs, deadline) ->
                         dcs.write(
                                 EntryKind.HISTORY,

@@ -76,7 +76,7 @@ class FailsafeQuestionsTest {
     @Test
     void aFormerLeaderDoesNotReturnWhileTheKeyMayNameOneMoreThanItHasRead() {
         key.see(view("a", "b"), true);
-        assertThat(key.update()).as("names c").isPresent();
+        assertThat(key.update(Duration.ofSeconds(10))).as("names c").isPresent();
         questions.askAgain();
         assertThat(peers.asked).isEmpty();
         lane.passed(Duration.ofSeconds(30));

@@ -9,7 +9,7 @@ final class DynamicTables {
             ttl | integer 20.. s | 30 | once | Duration of the leader lease. If it is less than `loop_wait` + 2 × `retry_timeout`, those two are lowered.
             short_ttl | integer 3.. s | | once | A [shorter leader lease](fencing.md), for faster failover. Use it only in clusters without Patroni members, which ignore it.
             loop_wait | integer 1.. s | 10 | once | Longest interval between two HA loop cycles.
-            retry_timeout | integer 3.. s | 10 | once | Timeout for requests to the DCS and to PostgreSQL, including retries.
+            retry_timeout | integer 3.. s | 10 | once | Timeout for requests to the DCS and to PostgreSQL, including retries. While the DCS is slow, its requests get up to 10 s.
             maximum_lag_on_failover | integer 0.. bytes | 1048576 | once | A replica with more lag than this is not promoted automatically.
             maximum_lag_on_syncnode | integer -1.. bytes | -1 | once | A standby with more lag than this is not used as a synchronous standby. 0 or -1 means no limit.
             maximum_silence_on_syncnode | integer 1.. s | 5 | once | A standby that leaves WAL unconfirmed for this long is not used as a synchronous standby.

@@ -8,27 +8,35 @@ import java.util.OptionalLong;
  * The time, the settings and the state of the HA loop at an event of the lease.
  *
  * @param effectiveTtl the ttl that the DCS grants now
- * @param lastCycleAt when the HA loop last completed a cycle
  * @param fencingSince since when PostgreSQL is being stopped by force
  */
 public record LeaseContext(
         long now,
         Duration effectiveTtl,
         Duration loopWait,
-        Duration retryTimeout,
-        long lastCycleAt,
+        DcsTimeout timeout,
+        LoopProgress loop,
         OptionalLong fencingSince) {
 
-    /** A busy machine can delay a working HA loop for less than this. */
-    private static final Duration MIN_STALL = Duration.ofSeconds(3);
+    /** Whether the HA loop completes its cycles. */
+    public enum LoopProgress {
+        /** The last cycle was recent. */
+        RUNNING,
+        /** A cycle is overdue, but the process was paused or the loop waits for the DCS. */
+        DELAYED,
+        /** The loop has had the time for a cycle, and has not completed one. */
+        STALLED
+    }
 
     /** A process that is left this long after SIGKILL will not end soon. */
     private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
 
-    /** Why the lease is left to expire, if this member cannot make use of it. */
-    public Optional<String> obstacle() {
-        long stall = Math.max(loopWait.plus(retryTimeout).toNanos(), MIN_STALL.toNanos());
-        if (now - lastCycleAt >= stall) {
+    /**
+     * Why the lease is left to expire, if this member cannot make use of it. After a delay, only a
+     * cycle may renew a lease that is no longer valid.
+     */
+    public Optional<String> obstacle(LeaseStatus status) {
+        if (loop == LoopProgress.STALLED || loop == LoopProgress.DELAYED && !status.isValid(now)) {
             return Optional.of("the HA loop has stalled");
         }
         return now - fencingSince.orElse(now) >= KILL_LIMIT.toNanos()

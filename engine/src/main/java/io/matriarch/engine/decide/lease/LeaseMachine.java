@@ -111,7 +111,7 @@ public final class LeaseMachine {
 
     /** A daemon whose HA loop hangs loses the lease on purpose. */
     private void renewUnlessHindered() {
-        Optional<String> obstacle = context.obstacle();
+        Optional<String> obstacle = context.obstacle(status);
         if (obstacle.isEmpty()) {
             renew();
         } else {
@@ -158,17 +158,27 @@ public final class LeaseMachine {
     }
 
     /**
-     * A lost request is repeated after {@code retry_timeout}. But a DCS that is only slow gets up
-     * to a third of the ttl, as long as that leaves time for one more attempt before the deadline.
+     * A DCS that responds slowly gets all the time until the primary must stop, unless that is
+     * enough for two attempts. Otherwise a request without a response may be lost, and is repeated:
+     * first after {@code retry_timeout}, then after up to a third of the ttl.
      */
     private Duration renewalTimeout() {
-        if (!renewals.slow() || !status.held()) {
-            return context.retryTimeout();
+        DcsTimeout timeout = context.timeout();
+        if (status.lease().isEmpty()) {
+            return timeout.current();
         }
-        Duration available =
-                Duration.ofNanos(status.stopAt() - now).minus(retryDelay().multipliedBy(2));
-        Duration longer = LeaseStatus.min(status.effectiveTtl().dividedBy(3), available);
-        return longer.compareTo(context.retryTimeout()) > 0 ? longer : context.retryTimeout();
+        Duration left = Duration.ofNanos(status.stopAt() - now);
+        if (timeout.slow()) {
+            boolean twoAttempts = left.compareTo(timeout.current().multipliedBy(2)) >= 0;
+            return twoAttempts ? timeout.current() : LeaseStatus.max(left, timeout.current());
+        }
+        if (!renewals.slow() || !status.held()) {
+            return timeout.configured();
+        }
+        Duration beforeLastAttempt = left.minus(retryDelay().multipliedBy(2));
+        return LeaseStatus.max(
+                timeout.configured(),
+                LeaseStatus.min(status.effectiveTtl().dividedBy(3), beforeLastAttempt));
     }
 
     private void renewalEnded(StoreAnswer<Outcome<Lease>> response) {
@@ -430,8 +440,8 @@ public final class LeaseMachine {
     private Request endRequest() {
         Request ended = request.orElseThrow();
         request = Optional.empty();
-        renewals =
-                renewals.withSlow(now - ended.startedAt() > context.retryTimeout().toNanos() / 2);
+        long half = context.timeout().configured().toNanos() / 2;
+        renewals = renewals.withSlow(now - ended.startedAt() > half);
         return ended;
     }
 

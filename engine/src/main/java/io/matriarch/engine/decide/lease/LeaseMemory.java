@@ -89,7 +89,7 @@ public record LeaseMemory(
 
     /** The lease is held, but is not renewed. */
     public boolean isLeftToExpire(LeaseContext context) {
-        return status.held() && (renewals.stopped() || context.obstacle().isPresent());
+        return status.held() && (renewals.stopped() || context.obstacle(status).isPresent());
     }
 
     /** The previous daemon's guardian would act too late, because the ttl was lowered since. */

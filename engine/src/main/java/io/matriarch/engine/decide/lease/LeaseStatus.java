@@ -122,4 +122,8 @@ public record LeaseStatus(
     static Duration min(Duration a, Duration b) {
         return a.compareTo(b) < 0 ? a : b;
     }
+
+    static Duration max(Duration a, Duration b) {
+        return a.compareTo(b) > 0 ? a : b;
+    }
 }

@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.lease.LeaseContext.LoopProgress;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
@@ -26,7 +27,8 @@ class LeaseMachineTest {
 
     private LeaseMemory memory = LeaseMemory.start(TTL);
     private long now;
-    private Duration sinceLastCycle = Duration.ZERO;
+    private LoopProgress loop = LoopProgress.RUNNING;
+    private DcsTimeout timeout = new DcsTimeout(TEN_SECONDS, TEN_SECONDS, false);
 
     @Test
     void aGrantedLeaseArmsTheFencingBeforeItsEnd() {
@@ -61,7 +63,7 @@ class LeaseMachineTest {
     }
 
     @Test
-    void aSlowDcsGetsAThirdOfTheTtlUntilItIsFastAgain() {
+    void aRenewalAfterATimeoutGetsAThirdOfTheTtl() {
         lead();
         assertThat(send(TIMER)).contains(new LeaseEffect.SendRenewal(TEN_SECONDS));
         now += millis(10_000);
@@ -88,14 +90,38 @@ class LeaseMachineTest {
     }
 
     @Test
+    void aDcsThatRespondsSlowlyGetsAllTheTimeUntilThePrimaryMustStop() {
+        lead();
+        timeout = new DcsTimeout(Duration.ofSeconds(3), TEN_SECONDS, true);
+        assertThat(send(TIMER)).contains(new LeaseEffect.SendRenewal(TEN_SECONDS));
+
+        now = millis(30_000);
+        send(new LeaseEvent.RenewalEnded(NO_RESPONSE));
+        assertThat(send(TIMER)).contains(new LeaseEffect.SendRenewal(Duration.ofMillis(19_300)));
+    }
+
+    @Test
+    void afterAPauseOnlyAValidLeaseIsRenewed() {
+        lead();
+        loop = LoopProgress.DELAYED;
+        now = status().stopAt() - 1;
+        assertThat(send(TIMER)).hasAtLeastOneElementOfType(LeaseEffect.SendRenewal.class);
+
+        now = status().stopAt();
+        send(new LeaseEvent.RenewalEnded(NO_RESPONSE));
+        assertThat(send(TIMER))
+                .hasExactlyElementsOfTypes(LeaseEffect.LogError.class, LeaseEffect.SetTimer.class);
+    }
+
+    @Test
     void aStalledLoopLeavesTheLeaseToExpireAndLogsThatOnce() {
         lead();
-        sinceLastCycle = Duration.ofSeconds(20);
+        loop = LoopProgress.STALLED;
 
         assertThat(send(TIMER))
                 .hasExactlyElementsOfTypes(LeaseEffect.LogError.class, LeaseEffect.SetTimer.class);
         assertThat(send(TIMER)).hasExactlyElementsOfTypes(LeaseEffect.SetTimer.class);
-        sinceLastCycle = Duration.ZERO;
+        loop = LoopProgress.RUNNING;
         assertThat(send(TIMER)).hasAtLeastOneElementOfType(LeaseEffect.SendRenewal.class);
     }
 
@@ -325,10 +351,9 @@ class LeaseMachineTest {
     }
 
     private List<LeaseEffect> send(LeaseEvent event) {
-        long lastCycleAt = now - sinceLastCycle.toNanos();
         LeaseContext context =
                 new LeaseContext(
-                        now, TTL, TEN_SECONDS, TEN_SECONDS, lastCycleAt, OptionalLong.empty());
+                        now, TTL, TEN_SECONDS, timeout, loop, OptionalLong.empty());
         LeaseMachine.Step step = LeaseMachine.step(memory, event, context);
         memory = step.memory();
         return step.effects();
