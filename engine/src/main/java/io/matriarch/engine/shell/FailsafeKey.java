@@ -129,8 +129,8 @@ final class FailsafeKey {
         }
         // A silent store is told the same again and again.
         long deadline = scheduler.nanos() + timeout.toNanos();
-        written.remove(wanted);
-        written.put(wanted, deadline);
+        Long earlier = written.remove(wanted);
+        written.put(wanted, earlier == null || deadline - earlier > 0 ? deadline : earlier);
         return Optional.of(ClusterCodec.failsafe(wanted));
     }
 
