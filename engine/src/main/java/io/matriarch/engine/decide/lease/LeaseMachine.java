@@ -1,6 +1,5 @@
 package io.matriarch.engine.decide.lease;
 
-import io.matriarch.engine.decide.lease.LeaseMemory.Limit;
 import io.matriarch.engine.decide.lease.LeaseMemory.Renewals;
 import io.matriarch.engine.decide.lease.LeaseMemory.Request;
 import io.matriarch.engine.port.StoreAnswer;
@@ -112,7 +111,7 @@ public final class LeaseMachine {
 
     /** A daemon whose HA loop hangs loses the lease on purpose. */
     private void renewUnlessHindered() {
-        Optional<String> obstacle = context.obstacle();
+        Optional<String> obstacle = context.obstacle(status);
         if (obstacle.isEmpty()) {
             renew();
         } else {
@@ -159,22 +158,32 @@ public final class LeaseMachine {
     }
 
     /**
-     * A lost request is repeated after {@code retry_timeout}. But a DCS that is only slow gets up
-     * to a third of the ttl, as long as that leaves time for one more attempt before the deadline.
+     * A DCS that responds slowly gets all the time until the primary must stop, unless that is
+     * enough for two attempts. Otherwise a request without a response may be lost, and is repeated:
+     * first after {@code retry_timeout}, then after up to a third of the ttl.
      */
     private Duration renewalTimeout() {
-        if (!renewals.slow() || !status.held()) {
-            return context.retryTimeout();
+        DcsTimeout timeout = context.timeout();
+        if (status.lease().isEmpty()) {
+            return timeout.current();
         }
-        Duration available =
-                Duration.ofNanos(status.stopAt() - now).minus(retryDelay().multipliedBy(2));
-        Duration longer = LeaseStatus.min(status.effectiveTtl().dividedBy(3), available);
-        return longer.compareTo(context.retryTimeout()) > 0 ? longer : context.retryTimeout();
+        Duration left = Duration.ofNanos(status.stopAt() - now);
+        if (timeout.slow()) {
+            boolean twoAttempts = left.compareTo(timeout.current().multipliedBy(2)) >= 0;
+            return twoAttempts ? timeout.current() : LeaseStatus.max(left, timeout.current());
+        }
+        if (!renewals.slow() || !status.held()) {
+            return timeout.configured();
+        }
+        Duration beforeLastAttempt = left.minus(retryDelay().multipliedBy(2));
+        return LeaseStatus.max(
+                timeout.configured(),
+                LeaseStatus.min(status.effectiveTtl().dividedBy(3), beforeLastAttempt));
     }
 
     private void renewalEnded(StoreAnswer<Outcome<Lease>> response) {
         Request ended = endRequest();
-        Optional<Lease> granted = granted(ended, response);
+        Optional<Lease> granted = granted(response);
         if (ended.obsolete()) {
             if (ended.renewalWaits()) {
                 renew();
@@ -245,7 +254,7 @@ public final class LeaseMachine {
 
     private void acquireEnded(StoreAnswer<Outcome<Lease>> response) {
         Request ended = endRequest();
-        Optional<Lease> granted = granted(ended, response);
+        Optional<Lease> granted = granted(response);
         if (granted.isPresent() && !ended.obsolete()) {
             renewals = renewals.withStopped(false);
             effects.add(new LeaseEffect.ReportInterruption());
@@ -329,24 +338,14 @@ public final class LeaseMachine {
         }
     }
 
-    /** From now on, a renewal may shorten the lease in the DCS even if its response is lost. */
     private void limitTo(Duration ttl) {
-        request = request.map(it -> it.limitedTo(ttl, now));
+        TtlLimit limit = TtlLimit.from(now, ttl);
+        request = request.map(it -> it.limitedTo(limit));
         if (status.lease().isEmpty() || haveWritesEnded()) {
             return;
         }
-        Duration shorter = LeaseStatus.min(ttl, status.effectiveTtl());
-        // The smaller margin of a shorter ttl must not postpone the end of writes.
-        long left = status.writesEndAt() - now + LeaseStatus.none(shorter).margin().toNanos();
-        long end = now + Math.min(left, ttl.toNanos());
         LeaseStatus before = status;
-        status =
-                new LeaseStatus(
-                        before.state(),
-                        before.lease().map(it -> limited(it, end)),
-                        shorter,
-                        before.found(),
-                        before.acknowledgements().limitedTo(end));
+        status = limit.applyTo(status);
         if (!status.equals(before)) {
             arm();
             if (status.held()) {
@@ -368,7 +367,7 @@ public final class LeaseMachine {
         if (inherited && received.agreedAt().isPresent()) {
             // No other member has led since the previous daemon, so its lease is now this one's.
             long validUntil = inheritedUntil + status.margin().toNanos();
-            Optional<Lease> lease = status.lease().map(it -> limited(it, validUntil));
+            Optional<Lease> lease = status.lease().map(it -> TtlLimit.endingBy(it, validUntil));
             status = new LeaseStatus(LeaseState.UNCONFIRMED, lease, status.effectiveTtl(), true);
             setTimer(retryDelay());
         }
@@ -398,16 +397,17 @@ public final class LeaseMachine {
     // ---- shared steps
 
     private void hold(Lease lease, boolean found, Request ended) {
-        Duration reported = ttlOf(Optional.of(lease));
-        Duration ttl = LeaseStatus.min(reported, ended.limit().map(Limit::ttl).orElse(reported));
-        enter(new LeaseStatus(LeaseState.HELD, Optional.of(lease), ttl, found));
+        Duration reported = TtlLimit.ttlOf(Optional.of(lease), status, context);
+        LeaseStatus granted = new LeaseStatus(LeaseState.HELD, Optional.of(lease), reported, found);
+        enter(ended.limit().map(limit -> limit.applyTo(granted)).orElse(granted));
+        Duration ttl = status.effectiveTtl();
         Duration interval = ttl.dividedBy(ttl.compareTo(SHORT_TTL) < 0 ? 5 : 3);
         setTimerAfter(ended, LeaseStatus.min(interval, context.loopWait()));
         arm();
     }
 
     private void enter(LeaseState state, Optional<Lease> lease, boolean found) {
-        enter(new LeaseStatus(state, lease, ttlOf(lease), found));
+        enter(new LeaseStatus(state, lease, TtlLimit.ttlOf(lease, status, context), found));
     }
 
     /** Failsafe acknowledgements count only while the lease stays held. */
@@ -418,18 +418,6 @@ public final class LeaseMachine {
                 status.held() && next.held()
                         ? next.with(next.state() == LeaseState.HELD ? last.settled() : last)
                         : next;
-    }
-
-    /**
-     * While the ttl changes, a backend can report a longer one than the lease has. The time for the
-     * shutdown grows with the ttl, and would then use up the whole lease.
-     */
-    private Duration ttlOf(Optional<Lease> lease) {
-        Duration last = status.effectiveTtl();
-        boolean notLonger =
-                status.lease().isPresent()
-                        && lease.filter(it -> it.validUntil() - now <= last.toNanos()).isPresent();
-        return notLonger ? LeaseStatus.min(last, context.effectiveTtl()) : context.effectiveTtl();
     }
 
     private void arm() {
@@ -452,26 +440,12 @@ public final class LeaseMachine {
     private Request endRequest() {
         Request ended = request.orElseThrow();
         request = Optional.empty();
-        renewals =
-                renewals.withSlow(now - ended.startedAt() > context.retryTimeout().toNanos() / 2);
+        long half = context.timeout().configured().toNanos() / 2;
+        renewals = renewals.withSlow(now - ended.startedAt() > half);
         return ended;
     }
 
-    private static Optional<Lease> granted(Request ended, StoreAnswer<Outcome<Lease>> response) {
-        return response.answer()
-                .flatMap(outcome -> outcome.applied())
-                .map(
-                        lease ->
-                                limited(
-                                        lease,
-                                        ended.limit()
-                                                .map(Limit::until)
-                                                .orElse(lease.validUntil())));
-    }
-
-    private static Lease limited(Lease lease, long latest) {
-        return lease.validUntil() - latest > 0
-                ? new Lease(lease.member(), lease.epoch(), latest, lease.version())
-                : lease;
+    private static Optional<Lease> granted(StoreAnswer<Outcome<Lease>> response) {
+        return response.answer().flatMap(outcome -> outcome.applied());
     }
 }
