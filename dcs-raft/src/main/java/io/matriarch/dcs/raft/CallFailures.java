@@ -11,6 +11,7 @@ import javax.net.ssl.SSLException;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.netty.channel.ConnectTimeoutException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
@@ -30,7 +31,9 @@ final class CallFailures {
         if (failure == null) {
             return "request failed";
         }
+        // The state machine rejects a lease until the leader has restarted the replicated clock.
         if (failure instanceof LeaderNotReadyException
+                || failure instanceof StateMachineException
                 || failure instanceof LeaderSteppingDownException) {
             return "the Raft leader is changing";
         }

@@ -56,6 +56,11 @@ public final class Reconnector {
     /** A pause is this part of the time that was waited already. */
     private static final int PART = 20;
 
+    /**
+     * Each attempt costs both hosts a TLS handshake, so a slow one gets this multiple as a pause.
+     */
+    private static final int AFTER_SLOW_ATTEMPT = 4;
+
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
     private final Exits exits;
@@ -67,6 +72,10 @@ public final class Reconnector {
     private OptionalLong waitingSince = OptionalLong.empty();
     private boolean upstreamRan;
     private long receiverSince;
+
+    /** How long the last receiver was seen without streaming. */
+    private long attemptNanos;
+
     private boolean told;
     private boolean lookingAgain;
 
@@ -143,6 +152,7 @@ public final class Reconnector {
         if (connected >= LAST_PAUSE.toNanos() || isStreaming(receiver.get())) {
             waitingSince = OptionalLong.empty();
         }
+        attemptNanos = waitingSince.isPresent() ? connected : 0;
         if (connected >= FIRST_PAUSE.toNanos() && !told) {
             told = true;
             streams.run();
@@ -197,6 +207,11 @@ public final class Reconnector {
             boolean switchover =
                     view.flatMap(ClusterView::failover).filter(it -> !it.isScheduled()).isPresent();
             lookAgainAfter((switchover ? SWITCHOVER_PAUSE : FIRST_PAUSE).toNanos());
+            return;
+        }
+        if (attemptNanos > 0) {
+            lookAgainAfter(Math.min(AFTER_SLOW_ATTEMPT * attemptNanos, LAST_PAUSE.toNanos()));
+            attemptNanos = 0;
             return;
         }
         long pause = Math.max(FIRST_PAUSE.toNanos(), (now - waitingSince.getAsLong()) / PART);

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,37 @@ class ReconnectorTest {
                 // The next one has logged in, and outlives two looks.
                 patiently.during(Duration.ofSeconds(14)).until(receiver, next::equals);
             }
+        }
+    }
+
+    /** An overloaded upstream takes a second to reject each attempt. */
+    @Test
+    @Tag("long")
+    void slowAttemptsAreFollowedByLongerPauses() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b");
+                ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            b.useSlots = false;
+            b.parameters.put("wal_retrieve_retry_interval", "5min");
+            b.reopen();
+            a.bootstrap();
+            b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            String url = "postgres://127.0.0.1:" + slow.getLocalPort() + "/postgres";
+            b.mustRun(new PostgresAction.Follow(Optional.of(new Upstream("a", url))));
+            new Cluster(a).with(b).with("a").apply(b, Map.of());
+            slow.setSoTimeout((int) LIMIT.toMillis());
+            long rejectedAt = 0;
+            Duration pause = Duration.ZERO;
+            for (int attempt = 0; attempt < 4; attempt++) {
+                try (Socket connection = slow.accept()) {
+                    pause = Duration.ofNanos(System.nanoTime() - rejectedAt);
+                    assertThat(connection.getInputStream().read()).isNotNegative();
+                    TimeUnit.SECONDS.sleep(1);
+                }
+                rejectedAt = System.nanoTime();
+            }
+
+            assertThat(pause).isGreaterThan(Duration.ofSeconds(1));
         }
     }
 
