@@ -1,3 +1,5 @@
+package tools;
+
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.Renewal;
 import java.nio.file.Path;
