@@ -63,14 +63,10 @@ final class Bookkeeper {
         this.configuration = configuration;
         this.checkpoint = new TimelineCheckpoint(scheduler, postgres.actions(), changed);
         this.failsafe = failsafe;
-        this.history = new TimelineHistory(scheduler, store, timeout, postgres.observation(), configuration);
-        this.publisher =
-                new Publisher(
-                        scheduler,
-                        store,
-                        timeout,
-                        published,
-                        announcer::published);
+        this.history =
+                new TimelineHistory(
+                        scheduler, store, timeout, postgres.observation(), configuration);
+        this.publisher = new Publisher(scheduler, store, timeout, published, announcer::published);
         this.announcer = announcer;
     }
 

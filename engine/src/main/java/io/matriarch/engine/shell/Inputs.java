@@ -110,7 +110,8 @@ final class Inputs {
         if (since.isEmpty() || !timeout.slow()) {
             return since;
         }
-        long overdueAt = since.getAsLong() + timeout.current().minus(timeout.configured()).toNanos();
+        long overdueAt =
+                since.getAsLong() + timeout.current().minus(timeout.configured()).toNanos();
         return ports.scheduler().nanos() - overdueAt < 0
                 ? OptionalLong.empty()
                 : OptionalLong.of(overdueAt);

@@ -215,7 +215,8 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
     }
 
     private void sendRenewal(Duration timeout) {
-        LeaderUpdate update = loop.situation().map(s -> books.leaderUpdate(s, timeout)).orElse(LeaderUpdate.NONE);
+        LeaderUpdate update =
+                loop.situation().map(s -> books.leaderUpdate(s, timeout)).orElse(LeaderUpdate.NONE);
         Snapshot seen =
                 inputs.views
                         .last()

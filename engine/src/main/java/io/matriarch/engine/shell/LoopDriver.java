@@ -247,7 +247,10 @@ final class LoopDriver implements Loop {
         return takingOver
                 && inputs.dcsTimeout().slow()
                 && inputs.views.settled()
-                && inputs.views.current().filter(it -> it.snapshot().sentAt() - oldest > 0).isPresent();
+                && inputs.views
+                        .current()
+                        .filter(it -> it.snapshot().sentAt() - oldest > 0)
+                        .isPresent();
     }
 
     @Override

@@ -46,7 +46,8 @@ final class LeaseSeeds {
                 generator.inject("lose-saved-config", primary);
             }
         }
-        List<String> changes = new ArrayList<>(List.of("ttl=60", "ttl=20 loop_wait=2 retry_timeout=5"));
+        List<String> changes =
+                new ArrayList<>(List.of("ttl=60", "ttl=20 loop_wait=2 retry_timeout=5"));
         if (cluster.store().kind().grantsShortLeases()) {
             changes.addAll(List.of("short_ttl=5", "short_ttl=10", "short_ttl=off"));
         }

@@ -28,7 +28,8 @@ public record LeaseMemory(
      * @param limit the ttl has changed since
      * @param renewalWaits a renewal has become due meanwhile
      */
-    record Request(long startedAt, boolean obsolete, Optional<TtlLimit> limit, boolean renewalWaits) {
+    record Request(
+            long startedAt, boolean obsolete, Optional<TtlLimit> limit, boolean renewalWaits) {
         Request(long startedAt) {
             this(startedAt, false, Optional.empty(), false);
         }

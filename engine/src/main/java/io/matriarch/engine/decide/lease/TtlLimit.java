@@ -19,7 +19,9 @@ record TtlLimit(Duration ttl, long until) {
         return new TtlLimit(ttl, now + ttl.toNanos());
     }
 
-    /** Limits a lease, its failsafe acknowledgements, and the time that it leaves for a shutdown. */
+    /**
+     * Limits a lease, its failsafe acknowledgements, and the time that it leaves for a shutdown.
+     */
     LeaseStatus applyTo(LeaseStatus status) {
         Duration shorter = LeaseStatus.min(ttl, status.effectiveTtl());
         // The smaller margin of a shorter ttl must not postpone the end of writes.

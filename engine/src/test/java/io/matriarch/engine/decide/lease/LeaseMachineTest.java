@@ -352,8 +352,7 @@ class LeaseMachineTest {
 
     private List<LeaseEffect> send(LeaseEvent event) {
         LeaseContext context =
-                new LeaseContext(
-                        now, TTL, TEN_SECONDS, timeout, loop, OptionalLong.empty());
+                new LeaseContext(now, TTL, TEN_SECONDS, timeout, loop, OptionalLong.empty());
         LeaseMachine.Step step = LeaseMachine.step(memory, event, context);
         memory = step.memory();
         return step.effects();
