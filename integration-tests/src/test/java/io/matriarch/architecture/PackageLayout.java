@@ -34,13 +34,13 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "engine.decide",
                             "lease election state rules loop explain problems",
                             """
-                            Acknowledgements Chronicle Decision Effect ElectionReports Event
-                            Failsafe Foresight HaLoop HaState Handovers LeaderMemory LeaderStatus
-                            LeaseContext LeaseEffect LeaseEvent LeaseMachine LeaseMemory LeaseState
-                            LeaseStatus Maintenance Memory Order PeerAnswer ProblemFacts
-                            ProblemTracker Problems Rehearsals RequestMemory RunningAction Safety
-                            ServerAnswer Situation SlotRules StandbyCluster Step SyncCandidates
-                            TermMemory Upkeep
+                            Acknowledgements Chronicle DcsTimeout Decision Effect ElectionReports
+                            Event Failsafe Foresight HaLoop HaState Handovers LeaderMemory
+                            LeaderStatus LeaseContext LeaseEffect LeaseEvent LeaseMachine
+                            LeaseMemory LeaseState LeaseStatus Maintenance Memory Order PeerAnswer
+                            ProblemFacts ProblemTracker Problems Rehearsals RequestMemory
+                            RunningAction Safety ServerAnswer Situation SlotRules StandbyCluster
+                            Step SyncCandidates TermMemory Upkeep
                             """),
                     of(
                             "engine.config",

@@ -57,12 +57,18 @@ final class HostCgroup implements AutoCloseable {
 
     /** Returns when all processes have stopped. The kernel still acknowledges their packets. */
     void freeze() throws IOException {
-        Files.writeString(freezerState(), V2 ? "1" : "FROZEN");
-        Path report = V2 ? freezer.resolve("cgroup.events") : freezerState();
         Awaitility.await("a frozen host")
+                .pollDelay(Duration.ZERO)
                 .pollInterval(POLL_INTERVAL)
                 .atMost(TIMEOUT)
-                .until(() -> Files.readAllLines(report).contains(V2 ? "frozen 1" : "FROZEN"));
+                .until(this::tryToFreeze);
+    }
+
+    /** Version 1 can miss a process that was busy, and asks it again only after another write. */
+    private boolean tryToFreeze() throws IOException {
+        Files.writeString(freezerState(), V2 ? "1" : "FROZEN");
+        Path report = V2 ? freezer.resolve("cgroup.events") : freezerState();
+        return Files.readAllLines(report).contains(V2 ? "frozen 1" : "FROZEN");
     }
 
     void thaw() throws IOException {
