@@ -14,7 +14,9 @@ import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,19 +35,42 @@ final class MemberLogins {
 
     private static final Duration RETRY = Duration.ofSeconds(9);
 
+    /** The last check of one member, and the settings that it was made with. */
+    private record Result(List<Object> inputs, List<LoginRejection> rejections, long dueAt) {}
+
     private final Supplier<Installation> installation;
     private final DcsCache dcs;
-    private List<Object> checked = List.of();
-    private List<LoginRejection> rejections = List.of();
-    private long dueAt;
+    private final Map<String, Result> results = new HashMap<>();
 
     MemberLogins(Supplier<Installation> installation, DcsCache dcs) {
         this.installation = installation;
         this.dcs = dcs;
     }
 
-    /** Checks if that is due, and returns the last result. Calls must not overlap. */
+    /**
+     * Checks the members that are due, and returns the last results. A login costs much CPU, so a
+     * failover causes none, and a member that comes or goes causes none to the others. Calls must
+     * not overlap.
+     */
     Optional<Fault> poll() {
+        Optional<ClusterView> view = dcs.view();
+        view.ifPresent(current -> results.keySet().retainAll(current.members().keySet()));
+        boolean hasLeader =
+                view.flatMap(ClusterView::leaderMember).filter(Member::isRunning).isPresent();
+        List<LoginRejection> rejections = new ArrayList<>();
+        for (Member server : servers()) {
+            if (hasLeader) {
+                checkIfDue(server);
+            }
+            Optional.ofNullable(results.get(server.name()))
+                    .ifPresent(result -> rejections.addAll(result.rejections()));
+        }
+        return rejections.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Fault.of(Fault.Kind.REJECTED_LOGIN, LoginRejection.text(rejections)));
+    }
+
+    private void checkIfDue(Member server) {
         PostgresConfig config = installation.get().config();
         List<Object> inputs =
                 List.of(
@@ -53,19 +78,17 @@ final class MemberLogins {
                         config.pgIdent(Role.PRIMARY),
                         config.replication(),
                         Addresses.rewind(config),
-                        servers().stream().map(Member::connUrl).toList());
-        boolean changed = !inputs.equals(checked);
-        if (changed || System.nanoTime() - dueAt >= 0) {
-            checked = inputs;
-            rejections = check(name -> true);
-            // The other members may not have applied a change yet.
-            dueAt =
-                    System.nanoTime()
-                            + (changed || !rejections.isEmpty() ? RETRY : INTERVAL).toNanos();
+                        server.connUrl());
+        Optional<Result> last =
+                Optional.ofNullable(results.get(server.name()))
+                        .filter(result -> result.inputs().equals(inputs));
+        if (last.isEmpty() || System.nanoTime() - last.get().dueAt() >= 0) {
+            List<LoginRejection> found = check(server.name()::equals);
+            // The other member may not have applied a change yet.
+            Duration pause = last.isEmpty() || !found.isEmpty() ? RETRY : INTERVAL;
+            results.put(
+                    server.name(), new Result(inputs, found, System.nanoTime() + pause.toNanos()));
         }
-        return rejections.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Fault.of(Fault.Kind.REJECTED_LOGIN, LoginRejection.text(rejections)));
     }
 
     /** Checks the selected members now, on any thread. An unreachable member is no rejection. */
