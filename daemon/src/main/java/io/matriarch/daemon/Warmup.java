@@ -15,7 +15,7 @@ final class Warmup {
      * Exits with 0 if the run succeeded.
      *
      * @param arguments {@code member} for the daemon's base archive; {@code daemon} or {@code ctl}
-     *     for that program's second archive
+     *     for that program's second archive; {@code raft} for that of a daemon on embedded Raft
      */
     public static void main(String[] arguments) {
         Logs.neverWait();
@@ -24,6 +24,10 @@ final class Warmup {
                         () -> {
                             providers = DcsProviders.find(Main.home());
                             if (arguments[0].equals("member")) {
+                                TrainingRun.member(providers);
+                            } else if (arguments[0].equals("raft")) {
+                                providers.keepOnly("raft");
+                                providers.loadAhead();
                                 TrainingRun.member(providers);
                             } else {
                                 if (arguments[0].equals("daemon")) {

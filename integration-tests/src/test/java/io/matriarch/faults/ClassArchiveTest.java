@@ -50,6 +50,16 @@ class ClassArchiveTest {
                         "io.undertow.server.HttpServerExchange", "io.grpc.internal.ClientCallImpl");
     }
 
+    @Test
+    void embeddedRaftHasAnArchiveOfItsOwn(@TempDir Path folder) throws Exception {
+        said(new ProcessBuilder(Product.home().resolve("bin/java-setup").toString()).start());
+        Path file = Files.writeString(folder.resolve("member.yml"), "scope: a\nraft:\n");
+
+        assertThat(String.join("\n", said(launch(Product.home(), PRINT_ARCHIVE, file.toString()))))
+                .contains("org.apache.ratis.server.impl.LeaderStateImpl")
+                .doesNotContain("io.etcd.jetcd.Client");
+    }
+
     /** Of jars with a space in their path Java 17 keeps no class (JDK-8339460). */
     @ParameterizedTest
     @CsvSource({"matriarch, io.matriarch.daemon.Main", "my matriarch, java.lang.Object"})

@@ -17,6 +17,7 @@ import io.matriarch.spi.Scope;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -151,25 +152,30 @@ public final class TrainingRun {
     }
 
     private static void callRestApi(RestClient client, int port, FutureTask<Integer> running)
-            throws InterruptedException, Unreachable {
+            throws InterruptedException, TimeoutException, Unreachable {
         String url = "http://127.0.0.1:" + port;
         Deadline deadline = Deadline.after(System::nanoTime, TIMEOUT);
-        while (true) {
-            try {
-                client.get(url, "/liveness", TIMEOUT);
-                break;
-            } catch (Unreachable e) {
-                if (running.isDone() || deadline.passed()) {
-                    throw e;
-                }
-                Thread.sleep(RETRY_MILLIS);
+        while (!readsDcs(client, url)) {
+            if (running.isDone() || deadline.passed()) {
+                throw new TimeoutException("the member has not read the DCS");
             }
+            Thread.sleep(RETRY_MILLIS);
         }
         for (String path : List.of("/primary", "/patroni", "/cluster", "/metrics", "/explain")) {
             client.get(url, path, TIMEOUT);
         }
         // The cluster has no leader, so the member refuses this.
         client.post(url, "/switchover", "{\"leader\":\"training\"}", TIMEOUT);
+    }
+
+    /** The REST API opens before embedded Raft has started. */
+    private static boolean readsDcs(RestClient client, String url) {
+        try {
+            return client.get(url, "/cluster", TIMEOUT).status() == HttpURLConnection.HTTP_OK;
+        } catch (Unreachable e) {
+            LOG.debug("the REST API is not open yet", e);
+            return false;
+        }
     }
 
     private void runEtcdClient() throws IOException {
