@@ -31,9 +31,11 @@ final class CallFailures {
         if (failure == null) {
             return "request failed";
         }
-        // The state machine rejects a lease until the leader has restarted the replicated clock.
+        if (failure instanceof StateMachineException
+                && failure.getMessage().contains(RatisMachine.NOT_COMMITTING)) {
+            return RatisMachine.NOT_COMMITTING;
+        }
         if (failure instanceof LeaderNotReadyException
-                || failure instanceof StateMachineException
                 || failure instanceof LeaderSteppingDownException) {
             return "the Raft leader is changing";
         }

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -20,7 +19,6 @@ import org.slf4j.LoggerFactory;
 final class GroupMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMonitor.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration AFTER_FIRST_RESPONSE = Duration.ofMillis(300);
 
     /** An ordinary election ends before the other members are asked. */
     private static final int CHECKS_PER_ELECTION = 3;
@@ -51,7 +49,10 @@ final class GroupMonitor {
         GroupIdentity own = MemberFolder.group(folder);
         boolean voter = MemberFolder.hasData(folder);
         if (voter && wire.group().equals(own)) {
-            askPartners();
+            settings.partners().stream()
+                    .map(partner -> wire.admin().identify(partner, TIMEOUT))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
         GroupIdentity newest = wire.group();
         if (!newest.isNewerThan(own)) {
@@ -66,26 +67,6 @@ final class GroupMonitor {
                     self,
                     newest.recoveredAt().orElseThrow(),
                     self);
-        }
-    }
-
-    /**
-     * A partner that responds has made this check itself. The others then get little time, because
-     * the group may lack a quorum until this member votes. Their late responses still count.
-     */
-    private void askPartners() {
-        CompletableFuture<Void> enough = new CompletableFuture<>();
-        CompletableFuture<?>[] calls =
-                settings.partners().stream()
-                        .map(partner -> wire.admin().identify(partner, TIMEOUT))
-                        .map(call -> call.thenAccept(release -> endSoon(release, enough)))
-                        .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.anyOf(enough, CompletableFuture.allOf(calls)).join();
-    }
-
-    private static void endSoon(AdminCalls.Release release, CompletableFuture<Void> enough) {
-        if (release == AdminCalls.Release.CURRENT) {
-            enough.completeOnTimeout(null, AFTER_FIRST_RESPONSE.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

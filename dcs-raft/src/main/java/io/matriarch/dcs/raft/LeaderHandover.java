@@ -71,14 +71,20 @@ final class LeaderHandover {
         if (successor.isEmpty()) {
             return;
         }
-        LOG.info("handing the Raft leadership to {} before this member stops", successor.get());
         try {
             request(member, successor);
             lastRequest.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (IOException | ExecutionException | TimeoutException e) {
-            LOG.debug("could not hand the Raft leadership over in time", e);
+            LOG.debug("the transfer of the Raft leadership has not finished", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+        if (member.getInfo().isLeader()) {
+            LOG.warn(
+                    "could not hand the Raft leadership to {} in time; the other voters will hold an election",
+                    successor.get());
+        } else {
+            LOG.info("handed the Raft leadership to {} before the stop", successor.get());
         }
     }
 

@@ -84,7 +84,7 @@ final class MemberConnection {
         last.ifPresent(watched -> watched.channel.shutdownNow());
     }
 
-    /** One channel. gRPC is never called with the lock held, because it calls back. */
+    /** One channel. No call is started or ended with the lock held, because gRPC calls back. */
     private final class WatchedChannel implements ClientInterceptor {
         private final ManagedChannel channel = dial.apply(this);
         private long arrivals;

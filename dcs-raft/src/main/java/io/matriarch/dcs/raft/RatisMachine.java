@@ -49,6 +49,9 @@ final class RatisMachine extends BaseStateMachine {
         void broken(Throwable cause);
     }
 
+    /** Why a leader rejects a lease until it has restarted the replicated clock. */
+    static final String NOT_COMMITTING = "the Raft leader has not committed an entry recently";
+
     private final SnapshotFiles snapshots = new SnapshotFiles();
     private final Watchers watchers = new Watchers();
     private final FlushTimes flushes = new FlushTimes();
@@ -172,6 +175,10 @@ final class RatisMachine extends BaseStateMachine {
                     .setException(new IOException("invalid embedded Raft request", e));
         }
         Request entry = backlog.withBacklog(decoded);
+        // Ratis does not return the write permit of a request that is rejected later than this.
+        if (backlog.mustWait(entry)) {
+            return super.startTransaction(request).setException(new IOException(NOT_COMMITTING));
+        }
         return TransactionContext.newBuilder()
                 .setStateMachine(this)
                 .setClientRequest(request)
@@ -192,7 +199,7 @@ final class RatisMachine extends BaseStateMachine {
     public TransactionContext preAppendTransaction(TransactionContext context) throws IOException {
         if (!backlog.admit((Request) context.getStateMachineContext())) {
             boolean stepDown = false;
-            throw new StateMachineException("the Raft leader is not ready", stepDown);
+            throw new StateMachineException(NOT_COMMITTING, stepDown);
         }
         return context;
     }

@@ -125,8 +125,13 @@ final class ScopeWatch implements AutoCloseable {
         Duration held = hold;
         Poll poll = new Poll(path, since, process, held.toMillis());
         Duration patience = held.plus(GRACE);
+        // A member that has applied nothing would answer each poll at once.
         Optional<Watchers> current =
-                local.get().filter(own -> own.now() >= latestClock && !nextClock.passed());
+                local.get()
+                        .filter(
+                                own ->
+                                        own.now() >= Math.max(1, latestClock)
+                                                && !nextClock.passed());
         try {
             if (current.isPresent()) {
                 return heard(current.get().poll(poll).get());

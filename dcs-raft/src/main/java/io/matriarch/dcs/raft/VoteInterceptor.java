@@ -60,7 +60,11 @@ final class VoteInterceptor implements ServerInterceptor {
                     @SuppressWarnings("unchecked") // The result has the type of the response.
                     public void sendMessage(R response) {
                         var reply = (RequestVoteReplyProto) response;
-                        super.sendMessage((R) durable(request.get(), reply, startedAt));
+                        // A candidate that has given up its pre-vote may follow a leader again.
+                        if (!request.get().getPreVote() || !call.isCancelled()) {
+                            reply = durable(request.get(), reply, startedAt);
+                        }
+                        super.sendMessage((R) reply);
                     }
                 };
         return new SimpleForwardingServerCallListener<>(next.startCall(syncing, headers)) {

@@ -37,10 +37,6 @@ record VoterReport(
         links = Map.copyOf(links);
     }
 
-    VoterReport(Duration flushTime, Map<Address, LinkState> links) {
-        this(flushTime, links, Optional.empty(), Optional.empty());
-    }
-
     /** The report of the local member. */
     static VoterReport of(
             FlushTimes flushes, Map<Address, LinkState> links, RaftSettings settings) {

@@ -83,7 +83,11 @@ class HandoverPolicyTest {
             links.put(address(link.substring(0, 1)), LinkState.valueOf(link.substring(2)));
         }
         VoterReport report =
-                new VoterReport(Duration.ofMillis(Long.parseLong(words.get(1))), links);
+                new VoterReport(
+                        Duration.ofMillis(Long.parseLong(words.get(1))),
+                        links,
+                        Optional.empty(),
+                        Optional.empty());
         return new Follower(
                 address,
                 true,

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,27 @@ class StoreMemberTest {
             assertThat(anonymous.admin().identify(address, Opened.PATIENCE).join())
                     .isEqualTo(AdminCalls.Release.UNKNOWN);
         }
+    }
+
+    @Test
+    void theWatchDoesNotSpinOnAVoterThatHasAppliedNothing() throws InterruptedException {
+        AtomicInteger hints = new AtomicInteger();
+        Watchers empty = new Watchers();
+        try (Wire wire = new Wire(Optional.empty(), Map.of());
+                ScopeWatch watch =
+                        new ScopeWatch(
+                                "/test",
+                                wire,
+                                List.of(address),
+                                () -> Optional.of(empty),
+                                "watcher",
+                                new SeenClock(Ticker.system(), 0),
+                                hint -> hints.incrementAndGet())) {
+            watch.start();
+            TimeUnit.SECONDS.sleep(1);
+        }
+
+        assertThat(hints).hasValue(0);
     }
 
     /** As after a failed read of the log, or when memory ran out: nobody is told. */

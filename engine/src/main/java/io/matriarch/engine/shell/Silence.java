@@ -71,9 +71,12 @@ final class Silence implements StorePort {
                 answer -> {
                     asked.computeIfPresent(askedAt, (at, count) -> count > 1 ? count - 1 : null);
                     long now = scheduler.nanos();
-                    long startedAt = Math.max(askedAt, endedAt.getOrDefault(lane, askedAt));
-                    endedAt.put(lane, now);
-                    latency.callEnded(startedAt, now, answer.answer().isPresent());
+                    Long previous = endedAt.put(lane, now);
+                    // The first read includes the daemon's start and its first connection.
+                    if (previous != null || lane != Lane.VIEW) {
+                        long startedAt = previous == null ? askedAt : Math.max(askedAt, previous);
+                        latency.callEnded(startedAt, now, answer.answer().isPresent());
+                    }
                     if (answer.answer().isPresent()) {
                         answered(askedAt);
                     }

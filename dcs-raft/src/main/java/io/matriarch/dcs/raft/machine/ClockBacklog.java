@@ -138,15 +138,18 @@ public final class ClockBacklog {
         return batch;
     }
 
+    /** Whether the request has a lease or session, and must wait for the next batch. */
+    public synchronized boolean mustWait(Request request) {
+        Command command = request.command();
+        return !counting && (command instanceof Command.Claim || command instanceof Command.Touch);
+    }
+
     /** Whether the leader may append the request now. Call in the order of the log. */
     public synchronized boolean admit(Request request) {
-        Command command = request.command();
-        if (command instanceof Command.Claim || command instanceof Command.Touch) {
-            return counting;
-        }
         if (!request.process().equals(PROCESS)) {
-            return true;
+            return !mustWait(request);
         }
+        Command command = request.command();
         if (command instanceof Command.Tick tick) {
             return admit(tick);
         }

@@ -36,8 +36,11 @@ public record LeaseContext(
      * cycle may renew a lease that is no longer valid.
      */
     public Optional<String> obstacle(LeaseStatus status) {
-        if (loop == LoopProgress.STALLED || loop == LoopProgress.DELAYED && !status.isValid(now)) {
+        if (loop == LoopProgress.STALLED) {
             return Optional.of("the HA loop has stalled");
+        }
+        if (loop == LoopProgress.DELAYED && !status.isValid(now)) {
+            return Optional.of("it ran out while the daemon was paused or waited for the DCS");
         }
         return now - fencingSince.orElse(now) >= KILL_LIMIT.toNanos()
                 ? Optional.of("PostgreSQL processes are still running after SIGKILL")
