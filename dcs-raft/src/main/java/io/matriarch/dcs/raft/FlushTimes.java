@@ -38,7 +38,7 @@ final class FlushTimes {
 
     private Write longest = Write.NONE;
     private LongSupplier flushedIndex = () -> Long.MAX_VALUE;
-    private long index;
+    private long index = -1;
     private long startedAt;
     private boolean polling;
     private boolean hasStarted;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -80,6 +81,15 @@ class FlushTimesTest {
         }
 
         assertThat(times.typical()).hasMillis(typical);
+    }
+
+    @Test
+    void anEmptyLogHasNoRunningFlush() {
+        millis = 60_000;
+        times.endPeriod(() -> -1, -1);
+
+        assertThat(times.worst()).isZero();
+        assertThat(times.typical()).isZero();
     }
 
     private void write(String write) {
