@@ -56,6 +56,7 @@ final class RatisMachine extends BaseStateMachine {
     private final Watchers watchers = new Watchers();
     private final FlushTimes flushes = new FlushTimes();
     private final ClockBacklog backlog = new ClockBacklog(System::nanoTime);
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Events events;
     private Machine machine = new Machine();
     private volatile LogDirectory logDirectory;
@@ -269,6 +270,16 @@ final class RatisMachine extends BaseStateMachine {
     @Override
     public StateMachineStorage getStateMachineStorage() {
         return snapshots.storage();
+    }
+
+    /** Ratis calls this after the snapshot that it takes when the member stops. */
+    @Override
+    public void close() {
+        closed.complete(null);
+    }
+
+    CompletableFuture<Void> closed() {
+        return closed;
     }
 
     @Override

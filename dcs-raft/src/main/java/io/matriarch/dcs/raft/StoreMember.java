@@ -4,12 +4,12 @@ import io.matriarch.backend.Daemons;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
-import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
@@ -34,7 +34,6 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             LifeCycle.States.CLOSING_OR_CLOSED_OR_EXCEPTION;
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration CLOSE = Duration.ofSeconds(4);
-    private static final Duration CLOSE_POLL = Duration.ofMillis(10);
 
     /** Leaves time for the response to a recovery request to reach the CLI. */
     private static final Duration QUORUM_WAIT = RaftAdmin.REQUEST.dividedBy(2);
@@ -434,22 +433,13 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         }
         ticks.close();
         wire.close();
-        Optional<RaftServer.Division> member = division();
-        Thread ending = Daemons.thread("raft-end", this::end);
-        ending.start();
-        Deadline deadline = Deadline.after(Ticker.system(), CLOSE);
-        try {
-            // Once the log is closed, Netty idles for two more seconds before its threads end.
-            while (ending.isAlive() && !deadline.passed() && !isClosed(member)) {
-                ending.join(CLOSE_POLL.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static boolean isClosed(Optional<RaftServer.Division> member) {
-        return member.filter(it -> it.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED)
-                .isPresent();
+        Optional<RatisMachine> machine = division().map(RatisMachine::of);
+        CompletableFuture<Void> ended =
+                CompletableFuture.runAsync(
+                        this::end, task -> Daemons.thread("raft-end", task).start());
+        // After the last snapshot, Ratis and Netty only idle for seconds until their threads end.
+        CompletableFuture.anyOf(ended, machine.map(RatisMachine::closed).orElse(ended))
+                .completeOnTimeout(null, CLOSE.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 }
