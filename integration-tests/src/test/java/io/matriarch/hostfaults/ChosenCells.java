@@ -41,8 +41,9 @@ final class ChosenCells {
                     lostPrimary(new NetworkFault.PacketLoss(), REPLICA, PRIMARY),
                     new Cell(pair(SLOW_VOTER, REPLICA, POWER_LOSS), SYNC, PRIMARY)
                             .with(Limits.SAME_PRIMARY),
+                    // A Raft election beside the slow voter outlasts the lease, as the manual says.
                     new Cell(pair(SLOW_VOTER, REPLICA, POWER_LOSS), SYNC, SYNC)
-                            .with(Limits.SAME_PRIMARY));
+                            .with(Limits.ANY_PRIMARY));
 
     static final List<Cell> CPU_QUOTA =
             List.of(
