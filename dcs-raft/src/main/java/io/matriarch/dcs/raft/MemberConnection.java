@@ -21,7 +21,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /**
  * The connection to one member. A late response is no reason to replace it, because a TLS handshake
  * makes a busy host busier. Instead the member gets a ping, which needs no disk and no quorum. The
- * connection is replaced only if nothing at all arrives within the {@link SilenceLimit}: it could
+ * connection is replaced only if nothing at all arrives within the {@link PingTimeout}: it could
  * then lead into a black hole for as long as TCP retransmits. Thread-safe.
  */
 final class MemberConnection {
@@ -30,7 +30,7 @@ final class MemberConnection {
 
     private final Function<ClientInterceptor, ManagedChannel> dial;
     private final ScheduledExecutorService timer;
-    private final SilenceLimit limit = new SilenceLimit();
+    private final PingTimeout limit = new PingTimeout();
     private Optional<WatchedChannel> current = Optional.empty();
 
     /** When the first ping since the last response was sent. */

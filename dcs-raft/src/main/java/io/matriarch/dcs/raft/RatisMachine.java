@@ -284,6 +284,7 @@ final class RatisMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
+        backlog.committed();
         events.leads(this);
     }
 

@@ -82,7 +82,7 @@ public final class ClockBacklog {
         counting = false;
     }
 
-    /** Call for each entry that is applied. */
+    /** Call for each entry that is applied, and when a new leader has committed its first one. */
     public synchronized void committed() {
         lastCommit = skipOutage();
         skippedSinceCommit = 0;
@@ -93,15 +93,14 @@ public final class ClockBacklog {
      * get the margin. It may be appended at any later time, and in any term.
      */
     public synchronized Request withBacklog(Request request) {
-        long backlog = skipOutage() - countedUntil;
         Command command = request.command();
         if (command instanceof Command.Claim claim) {
-            long ttl = Clock.withoutMargin(claim.ttl() + backlog);
+            long ttl = Clock.withoutMargin(claim.ttl() + backlog());
             command =
                     new Command.Claim(
                             claim.path(), claim.member(), ttl, claim.status(), claim.failsafe());
         } else if (command instanceof Command.Touch touch) {
-            long ttl = Clock.withoutMargin(touch.ttl() + backlog);
+            long ttl = Clock.withoutMargin(touch.ttl() + backlog());
             command = new Command.Touch(touch.path(), touch.member(), ttl, touch.text());
         }
         return new Request(request.process(), request.sequence(), request.notAfter(), command);
@@ -113,7 +112,7 @@ public final class ClockBacklog {
      * @param untilExpiry how far the replicated clock is from the next end of a lease or session
      */
     public synchronized long untilDue(long untilExpiry) {
-        long backlog = skipOutage() - countedUntil;
+        long backlog = backlog();
         return counting ? Math.min(untilExpiry, PERIOD.toNanos()) - backlog : 0;
     }
 
@@ -123,7 +122,7 @@ public final class ClockBacklog {
      * @param unusedId for a new reign, if one is needed
      */
     public synchronized List<Command> batch(long unusedId) {
-        long left = skipOutage() - countedUntil;
+        long left = backlog();
         List<Command> batch = new ArrayList<>();
         long id = counting ? reign : unusedId;
         long number = counting ? sequence : 0;
@@ -169,6 +168,10 @@ public final class ClockBacklog {
         sequence++;
         countedUntil += tick.elapsed();
         return true;
+    }
+
+    private long backlog() {
+        return skipOutage() - countedUntil;
     }
 
     /**

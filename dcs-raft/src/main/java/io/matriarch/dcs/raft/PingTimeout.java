@@ -6,7 +6,7 @@ import java.time.Duration;
  * How long a connection may deliver nothing after a ping before it counts as dead. The limit grows
  * when the member turns out to be slow. Times are monotonic, in nanoseconds. Not thread-safe.
  */
-final class SilenceLimit {
+final class PingTimeout {
     private static final Duration SHORTEST = Duration.ofSeconds(1);
 
     /** After a longer partition, TCP's next retransmission is later than a new connection. */

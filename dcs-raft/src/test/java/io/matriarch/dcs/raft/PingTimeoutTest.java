@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SilenceLimitTest {
+class PingTimeoutTest {
     private static final long MILLISECOND = 1_000_000;
 
-    private final SilenceLimit limit = new SilenceLimit();
+    private final PingTimeout limit = new PingTimeout();
 
     @ParameterizedTest(name = "a ping of {0} ms, {1} s ago: {2} ms")
     @CsvSource({"1, 0, 1000", "1500, 0, 3000", "1500, 59, 3000", "1500, 60, 1000", "9000, 0, 5000"})
