@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the calls of this backend end by their deadlines. A call is one or several rounds; a round
- * that got no answer is begun anew, on another server if there are several, while there is time. A
+ * that got no answer is repeated, on another server if there are several, while there is time. A
  * round goes on as long as responses arrive. The connection is closed when it has been silent for a
- * share of the deadline, and for twice as long as the last commit took.
+ * share of {@code retry_timeout}, and for twice as long as the last commit took.
  */
 final class Calls {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
@@ -45,12 +45,26 @@ final class Calls {
     /** Whether this client has changed servers since commits were last fast. */
     private volatile boolean triedAnother;
 
-    Calls(Sessions sessions, Ticker ticker, ResponseTime commitTime, int servers, String section) {
+    /** The daemon's deadlines can be longer, which must not keep a dead connection open. */
+    private volatile Duration retryTimeout;
+
+    Calls(
+            Sessions sessions,
+            Ticker ticker,
+            ResponseTime commitTime,
+            Duration retryTimeout,
+            int servers,
+            String section) {
+        this.retryTimeout = retryTimeout;
         this.sessions = sessions;
         this.ticker = ticker;
         this.commitTime = commitTime;
         this.servers = servers;
         this.section = section;
+    }
+
+    void retryTimeout(Duration changed) {
+        retryTimeout = changed;
     }
 
     /** One round on one connection. */
@@ -96,7 +110,7 @@ final class Calls {
 
         private <T> T waited(CompletableFuture<T> reply) {
             while (true) {
-                long wait = Math.min(deadline.remainingNanos(), silence() - live.silentNanos());
+                long wait = Math.min(deadline.remainingNanos(), silence() - live.waitingNanos());
                 try {
                     return reply.get(Math.max(0, wait), TimeUnit.NANOSECONDS);
                 } catch (TimeoutException e) {
@@ -112,12 +126,12 @@ final class Calls {
 
         /** How long the server may be silent, in nanoseconds. */
         private long silence() {
-            long share = Math.max(LEAST.toNanos(), budget / servers);
-            return Math.max(share, commitTime.timeoutNanos());
+            long share = Math.min(budget, retryTimeout.toNanos()) / servers;
+            return Math.max(Math.max(LEAST.toNanos(), share), commitTime.timeoutNanos());
         }
 
         private void endIfTimedOut() {
-            long silent = live.silentNanos();
+            long silent = live.waitingNanos();
             if (silent >= silence()) {
                 // The next server gets twice as long, in case they are all slow.
                 commitTime.record(Math.min(silent, LONGEST_BACKOFF.toNanos()));
@@ -132,10 +146,7 @@ final class Calls {
 
         /** Another server is tried once if this one responds, but too slowly for the deadline. */
         private void leaveIfSlow() {
-            boolean slow = commitTime.timeoutNanos() > LEAST.toNanos();
-            if (!slow) {
-                triedAnother = false;
-            } else if (servers > 1 && !triedAnother && deadline.remainingNanos() < budget / 3) {
+            if (servers > 1 && !triedAnother && isSlow() && budget >= LEAST.toNanos()) {
                 leave();
             }
         }
@@ -172,9 +183,10 @@ final class Calls {
             }
             long begunAt = ticker.nanos();
             try {
-                Round current = new Round(what, live, deadline);
-                T result = round.apply(current);
-                current.leaveIfSlow();
+                T result = round.apply(new Round(what, live, deadline));
+                if (!isSlow()) {
+                    triedAnother = false;
+                }
                 return result;
             } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
                 throw Doubt.told(doubtful, e);
@@ -204,6 +216,10 @@ final class Calls {
     /** For calls that change nothing. */
     <T> T read(String what, Deadline deadline, Function<Round, T> round) {
         return call(what, deadline, () -> false, round);
+    }
+
+    private boolean isSlow() {
+        return commitTime.timeoutNanos() > LEAST.toNanos();
     }
 
     static DcsException.Misconfigured credentials(String before, String section) {

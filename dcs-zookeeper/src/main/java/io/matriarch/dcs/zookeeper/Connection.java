@@ -67,6 +67,10 @@ final class Connection implements AutoCloseable {
     /** When the time of a session is over whose connection is gone. */
     private final AtomicReference<Optional<Long>> overAt = new AtomicReference<>(Optional.empty());
 
+    /** The longer connection timeout that a handle without a session has requested. */
+    private final AtomicReference<Optional<Duration>> slowAttempt =
+            new AtomicReference<>(Optional.empty());
+
     /**
      * @param endsSession whether closing ends the session
      */
@@ -151,6 +155,8 @@ final class Connection implements AutoCloseable {
                                 + " new session",
                         servers());
                 curator.reset();
+            } else if (slowAttempt.get().isPresent()) {
+                curator.reset();
             } else {
                 curator.getZooKeeper();
             }
@@ -180,7 +186,8 @@ final class Connection implements AutoCloseable {
                 hosts(
                         terms,
                         config,
-                        timeout -> line.handle.thenAccept(it -> it.connectTimeout(timeout)));
+                        slowAttempt.getAndSet(Optional.empty()),
+                        timeout -> slowAttempt.set(Optional.of(timeout)));
         Handle handle = new Handle(connectString, millis, line, line.hosts, config, endsSession);
         line.handle.complete(handle);
         for (Map.Entry<String, String> auth : settings.auths().entrySet()) {
@@ -189,15 +196,20 @@ final class Connection implements AutoCloseable {
         return handle;
     }
 
-    private Hosts hosts(Terms asked, ZKClientConfig config, Consumer<Duration> connectTimeout) {
+    private Hosts hosts(
+            Terms asked,
+            ZKClientConfig config,
+            Optional<Duration> timeout,
+            Consumer<Duration> requestHandle) {
         return new Hosts(
                 settings.hosts(),
                 asked,
+                timeout,
                 ticker,
                 (server, again) -> tls.beforeAttempt(config, server, again),
                 server -> Hosts.isAway(server, settings.tls().isPresent()),
                 Nap::skip,
-                connectTimeout);
+                requestHandle);
     }
 
     /** What happens to one handle. */
@@ -231,6 +243,7 @@ final class Connection implements AutoCloseable {
         private void connected() {
             // The library may report before its constructor has returned.
             Handle mine = handle.join();
+            slowAttempt.set(Optional.empty());
             long granted = TimeUnit.MILLISECONDS.toNanos(mine.getSessionTimeout());
             Duration time = Duration.ofNanos(granted);
             Live fresh =
@@ -268,7 +281,7 @@ final class Connection implements AutoCloseable {
                     servers(),
                     Math.toIntExact(brief.session().toMillis()),
                     watcher,
-                    hosts(brief, config, timeout -> {}),
+                    hosts(brief, config, Optional.empty(), timeout -> {}),
                     config,
                     true);
         }

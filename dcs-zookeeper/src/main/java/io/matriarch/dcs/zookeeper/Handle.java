@@ -3,9 +3,6 @@ package io.matriarch.dcs.zookeeper;
 import io.matriarch.backend.Daemons;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.time.Duration;
-import org.apache.zookeeper.ClientCnxn;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.HostProvider;
@@ -44,22 +41,6 @@ final class Handle extends ZooKeeper {
     /** The newest transaction that a server told of. */
     long newest() {
         return cnxn.getLastZxid();
-    }
-
-    /**
-     * Sets the timeout of the next connection attempts, until one succeeds. The library has no
-     * setting for that. Call on the sending thread.
-     */
-    void connectTimeout(Duration timeout) {
-        try {
-            Field field = ClientCnxn.class.getDeclaredField("connectTimeout");
-            field.setAccessible(true);
-            field.setInt(cnxn, Math.toIntExact(timeout.toMillis()));
-        } catch (ReflectiveOperationException e) {
-            LOG.warn(
-                    "could not change the connection timeout of the ZooKeeper client: {}",
-                    ErrorText.of(e));
-        }
     }
 
     /** Gives up the connection that there is, so that the library makes another one. */

@@ -31,8 +31,9 @@ import org.apache.zookeeper.client.HostProvider;
  * that took long, as one at a silent server does, has kept that pace by itself: the next few follow
  * at once. A server that goes on after silence may hang up on a session that it is about to end.
  *
- * <p>If attempts time out at a majority of the servers in a row, the ensemble may be slow rather
- * than frozen. Each further attempt then gets twice the time, up to {@link #LONGEST_ATTEMPT}.
+ * <p>A new session needs a commit. If attempts to get one time out at a majority of the servers in
+ * a row, the ensemble may be slow rather than frozen. The library cannot change the timeout, so a
+ * new handle with twice the timeout is requested, up to {@link #LONGEST_ATTEMPT}.
  */
 final class Hosts implements HostProvider {
     /** A second of them. Then the library looks whether it was closed, and tries for itself. */
@@ -65,9 +66,10 @@ final class Hosts implements HostProvider {
     private final Attempts attempts;
     private final Predicate<InetSocketAddress> away;
     private final Runnable hurry;
-    private final Duration usualTimeout;
-    private final Consumer<Duration> setTimeout;
-    private Duration timeout;
+    private final int initialSize;
+    private final Duration initialTimeout;
+    private final Consumer<Duration> requestHandle;
+    private boolean hasSession;
     private int timeouts;
     private int hurried;
     private int sinceSlow = HURRIED;
@@ -77,14 +79,19 @@ final class Hosts implements HostProvider {
     private int sinceConnected;
     private volatile long attemptAt;
 
+    /**
+     * @param slowAttempt the timeout that an earlier handle has requested for this one, if any
+     * @param requestHandle receives the timeout that a new handle should have
+     */
     Hosts(
             List<InetSocketAddress> servers,
             Connection.Terms terms,
+            Optional<Duration> slowAttempt,
             Ticker ticker,
             Attempts attempts,
             Predicate<InetSocketAddress> away,
             Runnable hurry,
-            Consumer<Duration> setTimeout) {
+            Consumer<Duration> requestHandle) {
         this.servers = new ArrayList<>(servers);
         Collections.shuffle(this.servers);
         this.toldSize =
@@ -97,9 +104,12 @@ final class Hosts implements HostProvider {
         this.attempts = attempts;
         this.away = away;
         this.hurry = hurry;
-        this.usualTimeout = terms.session().dividedBy(toldSize);
-        this.timeout = usualTimeout;
-        this.setTimeout = setTimeout;
+        this.initialSize =
+                slowAttempt
+                        .map(timeout -> (int) Math.max(1, terms.session().dividedBy(timeout)))
+                        .orElse(toldSize);
+        this.initialTimeout = terms.session().dividedBy(initialSize);
+        this.requestHandle = requestHandle;
         this.attemptAt = ticker.nanos();
     }
 
@@ -108,9 +118,10 @@ final class Hosts implements HostProvider {
         return attemptAt;
     }
 
+    /** The library asks before its first attempt, and again after each successful one. */
     @Override
     public int size() {
-        return toldSize;
+        return begun ? toldSize : initialSize;
     }
 
     /** Blocks the sending thread while all servers are away, and after each was tried in vain. */
@@ -118,8 +129,8 @@ final class Hosts implements HostProvider {
     public InetSocketAddress next(long pauseMillis) {
         boolean failed = sinceConnected > 0;
         // After the library's sleep, the duration says nothing about the attempt.
-        if (failed && !naps) {
-            adjustTimeout(Duration.ofNanos(ticker.nanos() - attemptAt));
+        if (failed && !naps && !hasSession) {
+            countTimeout(Duration.ofNanos(ticker.nanos() - attemptAt));
         }
         boolean slow =
                 ticker.nanos() - attemptAt >= (naps ? PACE.plus(Nap.LONGEST) : PACE).toNanos();
@@ -140,16 +151,12 @@ final class Hosts implements HostProvider {
         return found;
     }
 
-    private void adjustTimeout(Duration lastAttempt) {
-        boolean timedOut = lastAttempt.compareTo(timeout.dividedBy(2)) > 0;
-        timeouts = timedOut ? timeouts + 1 : 0;
-        Duration wanted = usualTimeout;
-        if (timeouts > servers.size() / 2 && usualTimeout.compareTo(LONGEST_ATTEMPT) < 0) {
-            wanted = Collections.min(List.of(timeout.multipliedBy(2), LONGEST_ATTEMPT));
-        }
-        if (!wanted.equals(timeout)) {
-            timeout = wanted;
-            setTimeout.accept(timeout);
+    private void countTimeout(Duration lastAttempt) {
+        timeouts = lastAttempt.compareTo(initialTimeout.dividedBy(2)) > 0 ? timeouts + 1 : 0;
+        boolean canGrow = initialSize > 1 && initialTimeout.compareTo(LONGEST_ATTEMPT) < 0;
+        if (canGrow && timeouts == servers.size() / 2 + 1) {
+            requestHandle.accept(
+                    Collections.min(List.of(initialTimeout.multipliedBy(2), LONGEST_ATTEMPT)));
         }
     }
 
@@ -214,9 +221,7 @@ final class Hosts implements HostProvider {
     public void onConnected() {
         sinceConnected = 0;
         hurried = 0;
-        timeouts = 0;
-        // The library resets its own value likewise.
-        timeout = usualTimeout;
+        hasSession = true;
     }
 
     @Override

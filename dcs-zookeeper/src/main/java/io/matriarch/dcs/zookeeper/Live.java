@@ -88,7 +88,7 @@ final class Live {
     }
 
     /** How long requests have been waiting without any response; zero if none is waiting. */
-    synchronized long silentNanos() {
+    synchronized long waitingNanos() {
         return pending == 0 ? 0 : ticker.nanos() - silentSince;
     }
 

@@ -73,7 +73,14 @@ final class ZooKeeperDcs implements Dcs {
                                         observing),
                         terms(config.settings()));
         observing.sessions = sessions;
-        this.calls = new Calls(sessions, ticker, commitTime, servers, section.section());
+        this.calls =
+                new Calls(
+                        sessions,
+                        ticker,
+                        commitTime,
+                        config.settings().retryTimeout(),
+                        servers,
+                        section.section());
         Folders folders = new Folders(section.acl());
         Seen seen = new Seen();
         this.entries = new Entries(paths, calls, folders, seen);
@@ -204,6 +211,7 @@ final class ZooKeeperDcs implements Dcs {
 
     @Override
     public void reconfigure(DcsSettings changed) {
+        calls.retryTimeout(changed.retryTimeout());
         sessions.ask(terms(changed));
     }
 

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -18,6 +19,7 @@ class ReturnTest {
     private final AtomicInteger hurries = new AtomicInteger();
     private final AtomicLong now = new AtomicLong();
     private final List<Long> timeouts = new ArrayList<>();
+    private Optional<Duration> slowAttempt = Optional.empty();
 
     /** Three servers that nobody connects to, after a first attempt, which knocks nowhere. */
     private Hosts hosts(Predicate<InetSocketAddress> away) {
@@ -27,6 +29,7 @@ class ReturnTest {
                                 .map(port -> new InetSocketAddress("127.0.0.1", port))
                                 .toList(),
                         new Connection.Terms(Duration.ofSeconds(6), Duration.ofSeconds(1)),
+                        slowAttempt,
                         now::get,
                         (server, again) -> {},
                         server -> {
@@ -41,16 +44,36 @@ class ReturnTest {
     }
 
     @Test
-    void attemptsGetLongerOnlyAfterAMajorityHasTimedOut() {
+    void aLongerTimeoutIsRequestedOnlyAfterAMajorityHasTimedOut() {
         Hosts hosts = hosts(server -> false);
-        now.addAndGet(Duration.ofSeconds(1).toNanos());
-        hosts.next(0);
+        failAfter(hosts, 1);
         assertThat(timeouts).isEmpty();
-        for (int seconds : List.of(1, 2, 4, 0)) {
-            now.addAndGet(Duration.ofSeconds(seconds).toNanos());
+        failAfter(hosts, 1, 1, 1);
+        assertThat(timeouts).containsExactly(2L);
+    }
+
+    @Test
+    void theNextHandleDoublesTheTimeoutAgainAndUsesTheUsualOneLater() {
+        slowAttempt = Optional.of(Duration.ofSeconds(2));
+        Hosts hosts = hosts(server -> false);
+        failAfter(hosts, 2, 2);
+        assertThat(timeouts).containsExactly(4L);
+        assertThat(hosts.size()).isEqualTo(6);
+    }
+
+    @Test
+    void aHandleWithASessionIsNotReplaced() {
+        Hosts hosts = hosts(server -> false);
+        hosts.onConnected();
+        failAfter(hosts, 1, 1, 1, 1, 1, 1);
+        assertThat(timeouts).isEmpty();
+    }
+
+    private void failAfter(Hosts hosts, int... seconds) {
+        for (int length : seconds) {
+            now.addAndGet(Duration.ofSeconds(length).toNanos());
             hosts.next(0);
         }
-        assertThat(timeouts).containsExactly(2L, 4L, 1L);
     }
 
     @Test
