@@ -19,6 +19,12 @@ final class Calls implements AutoCloseable {
          * and the answer that comes first will do.
          */
         READ,
+        /** As a read, but etcd commits the request, so it takes as long as a write. */
+        GRANT,
+        /**
+         * Repeat it, at one endpoint after the other. Its response time says nothing about etcd.
+         */
+        WATCH,
         /** Repeat it; if no reply comes at all, the outcome is unknown. */
         HARMLESS,
         /** Leave it to the caller. */

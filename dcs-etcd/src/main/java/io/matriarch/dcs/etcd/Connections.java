@@ -126,7 +126,7 @@ final class Connections implements AutoCloseable {
      *
      * @return whether it did
      */
-    boolean discardIfSilent(Client client, long nanos) {
+    boolean discardIfUnresponsive(Client client, long nanos) {
         synchronized (this) {
             Long since = waitingSince.get(client);
             if (since == null || System.nanoTime() - since < nanos) {

@@ -141,7 +141,7 @@ final class ScopeWatch implements AutoCloseable {
                     Optional.of(
                             calls.call(
                                     "watch the cluster state",
-                                    Calls.Repeat.HARMLESS,
+                                    Calls.Repeat.WATCH,
                                     deadline,
                                     client -> {
                                         Stream stream = new Stream(client);

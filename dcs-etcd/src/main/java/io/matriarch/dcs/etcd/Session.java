@@ -244,7 +244,7 @@ final class Session {
         Alive fresh =
                 calls.call(
                         "get an etcd lease",
-                        Calls.Repeat.READ,
+                        Calls.Repeat.GRANT,
                         deadline,
                         client -> {
                             long sentAt = ticker.nanos();

@@ -152,7 +152,11 @@ final class Trip<T> extends Attempts<T> {
     }
 
     private boolean changes() {
-        return repeat != Calls.Repeat.READ;
+        return repeat != Calls.Repeat.READ && repeat != Calls.Repeat.GRANT;
+    }
+
+    private boolean commits() {
+        return repeat != Calls.Repeat.READ && repeat != Calls.Repeat.WATCH;
     }
 
     private boolean mayStart() {
@@ -186,7 +190,9 @@ final class Trip<T> extends Attempts<T> {
             if (!away && !timeIsUp()) {
                 start(endpoint, untried.size() + 1);
                 long usual =
-                        Math.min(responseTimes.timeoutNanos(false), deadline.remainingNanos() / 2);
+                        Math.min(
+                                responseTimes.timeoutNanos(commits()),
+                                deadline.remainingNanos() / 2);
                 delay = Math.max(SLOW, usual);
             }
         }
@@ -275,7 +281,7 @@ final class Trip<T> extends Attempts<T> {
 
     /** How long a working connection may be silent, in nanoseconds. */
     private long longestSilence() {
-        return Math.max(SMALLEST_SHARE, responseTimes.timeoutNanos(changes()));
+        return Math.max(SMALLEST_SHARE, responseTimes.timeoutNanos(commits()));
     }
 
     /** On a thread of the library, also after the call has ended. */
@@ -283,8 +289,8 @@ final class Trip<T> extends Attempts<T> {
         if (failure.filter(f -> Fault.of(f).isOfConnection()).isEmpty()) {
             connections.responded(one.client());
         }
-        if (failure.isEmpty() && !measured.getAndSet(true)) {
-            responseTimes.record(changes(), one.age());
+        if (failure.isEmpty() && repeat != Calls.Repeat.WATCH && !measured.getAndSet(true)) {
+            responseTimes.record(commits(), one.age());
         }
         ended.add(one);
     }
@@ -293,7 +299,14 @@ final class Trip<T> extends Attempts<T> {
     private void supervise(Sent<T> overtaken) {
         long limit = Math.max(overtaken.share(), longestSilence());
         CompletableFuture.delayedExecutor(limit - overtaken.age(), TimeUnit.NANOSECONDS)
-                .execute(() -> connections.discardIfSilent(overtaken.client(), longestSilence()));
+                .execute(
+                        () -> {
+                            if (!overtaken.answer().isDone()
+                                    || overtaken.answer().isCompletedExceptionally()) {
+                                connections.discardIfUnresponsive(
+                                        overtaken.client(), longestSilence());
+                            }
+                        });
     }
 
     private long waitNanos(Sent<T> one) {
@@ -340,7 +353,8 @@ final class Trip<T> extends Attempts<T> {
             remember(new TimeoutException("no response from " + one.endpoint()));
             throw unanswered();
         }
-        if (!changes() && connections.discardIfSilent(one.client(), longestSilence())) {
+        if (repeat == Calls.Repeat.READ
+                && connections.discardIfUnresponsive(one.client(), longestSilence())) {
             return true;
         }
         overdue.add(one);
@@ -361,7 +375,7 @@ final class Trip<T> extends Attempts<T> {
             endpoints.cluster().respondedWithoutQuorum(one.endpoint());
         }
         if (!Fault.said(failure)) {
-            connections.discardIfSilent(one.client(), longestSilence());
+            connections.discardIfUnresponsive(one.client(), longestSilence());
         } else if (fault.isOfConnection()) {
             connections.discard(one.client());
         }

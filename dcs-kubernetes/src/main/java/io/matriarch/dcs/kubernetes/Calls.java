@@ -118,7 +118,7 @@ final class Calls implements AutoCloseable {
                         }
                         return Optional.of(reply.doubtful(doubt.isRaised()));
                     }
-                    servers.failed(server);
+                    servers.failed(response.from());
                 } catch (ExecutionException | TimeoutException e) {
                     servers.failed(server);
                     remember(e);
