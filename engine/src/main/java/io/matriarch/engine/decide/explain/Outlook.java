@@ -105,7 +105,7 @@ final class Outlook {
     /** The time of a takeover, which is no upper bound while a Raft voter is slow. */
     String within(String time) {
         return has(ProblemCode.RAFT_VOTER_SLOW)
-                ? "perhaps much later than in " + time + ", because a Raft voter is slow"
+                ? "possibly long after " + time + ", because a Raft voter is slow"
                 : "within " + time;
     }
 

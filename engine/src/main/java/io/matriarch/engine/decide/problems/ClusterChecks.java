@@ -237,7 +237,9 @@ final class ClusterChecks {
         // The leader's member key can expire before its lease, and its silence then counts as zero.
         Duration silence = leader.map(this::silence).orElse(Duration.ZERO);
         Duration outage = previous.age(NO_PRIMARY, Optional.empty(), s.now());
-        Duration waited = silence.compareTo(outage) > 0 ? silence : outage;
+        Duration waited =
+                previous.whileFailoverWasPossible(
+                        silence.compareTo(outage) > 0 ? silence : outage, s.now());
         return Optional.of(
                 failovers.noPrimary(waited, facts.dcs(), leader.filter(this::isUnresponsive)));
     }
@@ -278,12 +280,12 @@ final class ClusterChecks {
                 && facts.leaderServer() == ServerState.UNKNOWN;
     }
 
-    /** A lease that outlives its ttl is being renewed, unless the DCS is too slow to end it. */
+    /** A lease that outlives its ttl is being renewed. Beside a slow disk, it ends much later. */
     private boolean keepsRenewing(String leader) {
+        int leases = facts.dcs().diagnosis().slowDisks().isEmpty() ? 2 : 6;
         return s.view().isPresent()
-                && facts.dcs().diagnosis().slowDisks().isEmpty()
                 && Problems.response(s, leader).isEmpty()
-                && silence(leader).compareTo(s.lease().effectiveTtl().multipliedBy(2)) > 0;
+                && silence(leader).compareTo(s.lease().effectiveTtl().multipliedBy(leases)) > 0;
     }
 
     /** No standby streams from the leader, and none reaches its daemon. */

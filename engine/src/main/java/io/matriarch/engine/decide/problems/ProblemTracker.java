@@ -10,21 +10,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A member's problems, and since when each has lasted. Immutable. */
 public final class ProblemTracker {
     /** Before the first check. */
-    public static final ProblemTracker EMPTY = new ProblemTracker(Map.of(), List.of());
+    public static final ProblemTracker EMPTY =
+            new ProblemTracker(Map.of(), List.of(), OptionalLong.empty());
 
     private final Map<Key, Start> starts;
     private final List<Problem> problems;
+
+    /** The last check at which maintenance mode or a failure of the DCS prevented a failover. */
+    private final OptionalLong blockedAt;
 
     private record Key(ProblemCode code, Optional<String> member) {}
 
     /** Grace periods use the monotonic time, and the wall time is only shown. */
     private record Start(long nanos, Instant wall) {}
 
-    private ProblemTracker(Map<Key, Start> starts, List<Problem> problems) {
+    private ProblemTracker(Map<Key, Start> starts, List<Problem> problems, OptionalLong blockedAt) {
+        this.blockedAt = blockedAt;
         this.starts = starts;
         this.problems = problems;
     }
@@ -60,7 +66,11 @@ public final class ProblemTracker {
                 reported.add(finding.toProblem(start.wall()));
             }
         }
-        return new ProblemTracker(next, reported.stream().sorted(Problem.ORDER).toList());
+        boolean blocked = s.settings().pause() || DcsChecks.isFailing(s, facts.dcs());
+        return new ProblemTracker(
+                next,
+                reported.stream().sorted(Problem.ORDER).toList(),
+                blocked ? OptionalLong.of(s.now()) : blockedAt);
     }
 
     /** Removes findings that only repeat another one, so that the list starts with the cause. */
@@ -103,6 +113,13 @@ public final class ProblemTracker {
     /** There is such a finding, perhaps in its grace period. */
     public boolean has(ProblemCode code) {
         return starts.keySet().stream().anyMatch(key -> key.code() == code);
+    }
+
+    /** The part of this past time that came after maintenance mode and failures of the DCS. */
+    Duration whileFailoverWasPossible(Duration time, long now) {
+        return blockedAt.isEmpty()
+                ? time
+                : Duration.ofNanos(Math.min(time.toNanos(), now - blockedAt.getAsLong()));
     }
 
     /**

@@ -120,6 +120,20 @@ class ProblemListTest {
     }
 
     @Test
+    void theTimeWithoutTheDcsDoesNotMakeATakeoverOverdue() {
+        Incident incident = onReplica().where(s -> s.silentPeer("b"));
+        incident.dcs("connection refused", null, DcsDiagnosis.UNKNOWN);
+        ProblemTracker outage =
+                ProblemTracker.EMPTY
+                        .next(incident.factsBefore(ofSeconds(49)))
+                        .next(incident.factsBefore(ofSeconds(2)));
+
+        incident.dcs(null, null, DcsDiagnosis.UNKNOWN);
+        assertThat(outage.next(incident.factsBefore(Duration.ZERO)).problems().get(0).remedy())
+                .endsWith("when the lease expires, normally within 28 s");
+    }
+
+    @Test
     void theCountdownGoesOnWithoutTheLeadersMemberKey() {
         Incident incident = onReplica().where(s -> s.silentPeer("b").withoutKey("b"));
         assertThat(incident.after(ofSeconds(20)).get(0).remedy()).endsWith("within 10 s");
@@ -137,6 +151,10 @@ class ProblemListTest {
             assertThat(first.evidence()).endsWith("c:1 has a slow disk: 900 ms");
             assertThat(first.remedy()).startsWith("a or c should take over");
         }
+        assertThat(incident.after(ofSeconds(200)))
+                .as("the leader must be renewing its lease")
+                .extracting(Problem::code)
+                .doesNotContain("no_primary");
     }
 
     @Test
