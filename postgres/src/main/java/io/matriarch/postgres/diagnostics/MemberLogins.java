@@ -59,8 +59,11 @@ final class MemberLogins {
                 view.flatMap(ClusterView::leaderMember).filter(Member::isRunning).isPresent();
         List<LoginRejection> rejections = new ArrayList<>();
         for (Member server : servers()) {
+            List<Object> inputs = inputs(server);
+            results.computeIfPresent(
+                    server.name(), (name, last) -> last.inputs().equals(inputs) ? last : null);
             if (hasLeader) {
-                checkIfDue(server);
+                checkIfDue(server, inputs);
             }
             Optional.ofNullable(results.get(server.name()))
                     .ifPresent(result -> rejections.addAll(result.rejections()));
@@ -70,18 +73,18 @@ final class MemberLogins {
                 : Optional.of(Fault.of(Fault.Kind.REJECTED_LOGIN, LoginRejection.text(rejections)));
     }
 
-    private void checkIfDue(Member server) {
+    private List<Object> inputs(Member server) {
         PostgresConfig config = installation.get().config();
-        List<Object> inputs =
-                List.of(
-                        config.pgHba(Role.PRIMARY),
-                        config.pgIdent(Role.PRIMARY),
-                        config.replication(),
-                        Addresses.rewind(config),
-                        server.connUrl());
-        Optional<Result> last =
-                Optional.ofNullable(results.get(server.name()))
-                        .filter(result -> result.inputs().equals(inputs));
+        return List.of(
+                config.pgHba(Role.PRIMARY),
+                config.pgIdent(Role.PRIMARY),
+                config.replication(),
+                Addresses.rewind(config),
+                server.connUrl());
+    }
+
+    private void checkIfDue(Member server, List<Object> inputs) {
+        Optional<Result> last = Optional.ofNullable(results.get(server.name()));
         if (last.isEmpty() || System.nanoTime() - last.get().dueAt() >= 0) {
             List<LoginRejection> found = check(server.name()::equals);
             // The other member may not have applied a change yet.

@@ -76,6 +76,9 @@ public final class Reconnector {
     /** How long the last receiver was seen without streaming. */
     private long attemptNanos;
 
+    /** The upstream of the last receiver. */
+    private Optional<Upstream> attempted = Optional.empty();
+
     private boolean told;
     private boolean lookingAgain;
 
@@ -145,6 +148,7 @@ public final class Reconnector {
                 return;
             }
             receiverSince = System.nanoTime();
+            attempted = upstream.get();
             told = false;
         }
         // One that is still connecting looks the same: to a machine that is off that takes seconds.
@@ -192,6 +196,9 @@ public final class Reconnector {
         long now = System.nanoTime();
         boolean runs = upstreamIs(Member::isRunning);
         boolean lost = waitingSince.isEmpty();
+        if (!from.equals(attempted) || (runs && !upstreamRan)) {
+            attemptNanos = 0;
+        }
         if (lost || (runs && !upstreamRan)) {
             waitingSince = OptionalLong.of(now);
             log.info(
