@@ -338,31 +338,8 @@ public final class Lab implements AutoCloseable {
      *
      * @return the member on whose host the leader of the DCS runs
      */
-    public String awaitDcsLeader(Duration patience) throws LabException, InterruptedException {
-        long since = System.nanoTime();
-        while (true) {
-            try {
-                return store instanceof EtcdCluster etcd ? etcd.leader() : raftLeader();
-            } catch (IOException e) {
-                if (System.nanoTime() - since > patience.toNanos()) {
-                    throw new LabException(store.title() + " is not healthy: " + e.getMessage(), e);
-                }
-            }
-            TimeUnit.SECONDS.sleep(1);
-        }
-    }
-
-    private String raftLeader() throws IOException, LabException, InterruptedException {
-        String status = tool("", "raft", "status").output();
-        long followers = status.lines().filter(row -> row.contains("| follower ")).count();
-        for (LabMember member : members()) {
-            String leads = ".*:" + member.storePort() + " .*\\| leader .*";
-            if (followers == members.size() - 1
-                    && status.lines().anyMatch(row -> row.matches(leads))) {
-                return member.name();
-            }
-        }
-        throw new IOException(status);
+    public String awaitDcsLeader(Duration timeout) throws LabException, InterruptedException {
+        return new DcsLeader(this, store).await(timeout);
     }
 
     /** What the store is, for people. */
