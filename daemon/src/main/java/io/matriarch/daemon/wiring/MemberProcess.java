@@ -238,7 +238,7 @@ public final class MemberProcess {
         MemberMetrics metrics = new MemberMetrics(decision, lanes);
         metrics.guardian(postgres::guardianProtects);
         PeerProbe peers = new PeerProbe(decision, () -> client);
-        GatedStore gate = new GatedStore(metrics.store());
+        GatedDcs gate = new GatedDcs(metrics.store());
         HaMember member =
                 new HaMember(
                         local.pausedWhile(postgres.procedures()::isHeld),
@@ -286,7 +286,7 @@ public final class MemberProcess {
     }
 
     private void start(
-            Running parts, GatedStore gate, LocalPostgres postgres, DecisionLane decision) {
+            Running parts, GatedDcs gate, LocalPostgres postgres, DecisionLane decision) {
         HaMember member = parts.member();
         Dcs dcs = parts.backend().dcs();
         member.start();

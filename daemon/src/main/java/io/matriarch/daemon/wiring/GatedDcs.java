@@ -17,12 +17,12 @@ import java.util.function.Consumer;
  * of a read, the loop observes PostgreSQL and can fence it, but starts nothing. The budget of a
  * request begins when it is passed on. Used on the HA loop's thread.
  */
-final class GatedStore implements StorePort {
+final class GatedDcs implements StorePort {
     private final StorePort store;
     private final List<Runnable> held = new ArrayList<>();
     private boolean open;
 
-    GatedStore(StorePort store) {
+    GatedDcs(StorePort store) {
         this.store = store;
     }
 
