@@ -67,8 +67,10 @@ final class Connection implements AutoCloseable {
     /** When the time of a session is over whose connection is gone. */
     private final AtomicReference<Optional<Long>> overAt = new AtomicReference<>(Optional.empty());
 
-    /** The longer connection timeout that a handle without a session has requested. */
-    private final AtomicReference<Optional<Duration>> slowAttempt =
+    /** A handle has asked to be replaced by one that continues its session with this timeout. */
+    private record Replacement(Duration timeout, Handle of) {}
+
+    private final AtomicReference<Optional<Replacement>> replacement =
             new AtomicReference<>(Optional.empty());
 
     /**
@@ -148,14 +150,14 @@ final class Connection implements AutoCloseable {
         try {
             if (refused.compareAndSet(true, false)) {
                 rejected = Optional.empty();
-                curator.reset();
+                startNewSession();
             } else if (givenUp()) {
                 LOG.warn(
                         "no response from ZooKeeper at {} within the session timeout; starting a"
                                 + " new session",
                         servers());
-                curator.reset();
-            } else if (slowAttempt.get().isPresent()) {
+                startNewSession();
+            } else if (replacement.get().isPresent()) {
                 curator.reset();
             } else {
                 curator.getZooKeeper();
@@ -171,6 +173,11 @@ final class Connection implements AutoCloseable {
         }
     }
 
+    private void startNewSession() throws Exception {
+        replacement.set(Optional.empty());
+        curator.reset();
+    }
+
     private boolean givenUp() {
         Optional<Long> over = overAt.get();
         return over.filter(end -> end - ticker.nanos() <= 0).isPresent()
@@ -180,15 +187,17 @@ final class Connection implements AutoCloseable {
     private ZooKeeper handle(
             String connectString, int millis, Watcher curatorsWatcher, boolean readOnly)
             throws Exception {
-        Line line = new Line(curatorsWatcher);
+        Optional<Replacement> requested = replacement.getAndSet(Optional.empty());
+        Line line = new Line(curatorsWatcher, requested.isPresent());
         ZKClientConfig config = tls.config();
         line.hosts =
-                hosts(
-                        terms,
-                        config,
-                        slowAttempt.getAndSet(Optional.empty()),
-                        timeout -> slowAttempt.set(Optional.of(timeout)));
-        Handle handle = new Handle(connectString, millis, line, line.hosts, config, endsSession);
+                hosts(terms, config, requested.map(Replacement::timeout), line::requestReplacement);
+        Optional<Handle> resumed =
+                requested.map(Replacement::of).filter(old -> old.getSessionId() != 0);
+        Handle handle =
+                resumed.isPresent()
+                        ? new Handle(connectString, millis, line, line.hosts, config, resumed.get())
+                        : new Handle(connectString, millis, line, line.hosts, config, endsSession);
         line.handle.complete(handle);
         for (Map.Entry<String, String> auth : settings.auths().entrySet()) {
             handle.addAuthInfo(auth.getKey(), Stored.bytes(auth.getValue()));
@@ -215,11 +224,13 @@ final class Connection implements AutoCloseable {
     /** What happens to one handle. */
     private final class Line implements Watcher {
         private final Watcher curators;
+        private final boolean afterTimeouts;
         private final CompletableFuture<Handle> handle = new CompletableFuture<>();
         private Hosts hosts;
         private boolean before;
 
-        Line(Watcher curators) {
+        Line(Watcher curators, boolean afterTimeouts) {
+            this.afterTimeouts = afterTimeouts;
             this.curators = curators;
         }
 
@@ -233,6 +244,7 @@ final class Connection implements AutoCloseable {
                         LOG.warn("the ZooKeeper session has expired; starting a new session");
                         gone();
                         overAt.set(Optional.empty());
+                        replacement.set(Optional.empty());
                     }
                     default -> gone();
                 }
@@ -240,10 +252,18 @@ final class Connection implements AutoCloseable {
             curators.process(event);
         }
 
+        /** A handle that has been closed must not bring its session back. */
+        void requestReplacement(Duration timeout) {
+            Handle mine = handle.join();
+            if (!mine.hasLeft()) {
+                replacement.set(Optional.of(new Replacement(timeout, mine)));
+            }
+        }
+
         private void connected() {
             // The library may report before its constructor has returned.
             Handle mine = handle.join();
-            slowAttempt.set(Optional.empty());
+            replacement.set(Optional.empty());
             long granted = TimeUnit.MILLISECONDS.toNanos(mine.getSessionTimeout());
             Duration time = Duration.ofNanos(granted);
             Live fresh =
@@ -255,6 +275,10 @@ final class Connection implements AutoCloseable {
                             () -> pings.within(time).toNanos(),
                             commitTime);
             boolean newSession = !before;
+            if (afterTimeouts && newSession) {
+                // Otherwise the first request would time out too, and close this connection.
+                commitTime.record(ticker.nanos() - hosts.attemptAt());
+            }
             before = true;
             rejected = Optional.empty();
             tls.connected();
@@ -281,7 +305,11 @@ final class Connection implements AutoCloseable {
                     servers(),
                     Math.toIntExact(brief.session().toMillis()),
                     watcher,
-                    hosts(brief, config, Optional.empty(), timeout -> {}),
+                    hosts(
+                            brief,
+                            config,
+                            Optional.of(Hosts.LONGEST_ATTEMPT).filter(any -> afterTimeouts),
+                            timeout -> {}),
                     config,
                     true);
         }

@@ -38,6 +38,31 @@ final class Handle extends ZooKeeper {
         this.endsSession = endsSession;
     }
 
+    /** Continues the session of a handle that has been closed without a connection. */
+    Handle(
+            String hosts,
+            int sessionMillis,
+            Watcher watcher,
+            HostProvider provider,
+            ZKClientConfig config,
+            Handle previous)
+            throws IOException {
+        super(
+                hosts,
+                sessionMillis,
+                watcher,
+                previous.getSessionId(),
+                previous.getSessionPasswd(),
+                false,
+                provider,
+                config);
+        this.endsSession = previous.endsSession;
+    }
+
+    synchronized boolean hasLeft() {
+        return left;
+    }
+
     /** The newest transaction that a server told of. */
     long newest() {
         return cnxn.getLastZxid();

@@ -31,9 +31,9 @@ import org.apache.zookeeper.client.HostProvider;
  * that took long, as one at a silent server does, has kept that pace by itself: the next few follow
  * at once. A server that goes on after silence may hang up on a session that it is about to end.
  *
- * <p>A new session needs a commit. If attempts to get one time out at a majority of the servers in
- * a row, the ensemble may be slow rather than frozen. The library cannot change the timeout, so a
- * new handle with twice the timeout is requested, up to {@link #LONGEST_ATTEMPT}.
+ * <p>If attempts time out at a majority of the servers in a row, the ensemble may be slow rather
+ * than frozen. The library cannot change the timeout, so a new handle with twice the timeout is
+ * requested, up to {@link #LONGEST_ATTEMPT}.
  */
 final class Hosts implements HostProvider {
     /** A second of them. Then the library looks whether it was closed, and tries for itself. */
@@ -66,10 +66,12 @@ final class Hosts implements HostProvider {
     private final Attempts attempts;
     private final Predicate<InetSocketAddress> away;
     private final Runnable hurry;
-    private final int initialSize;
-    private final Duration initialTimeout;
+    private final Duration session;
     private final Consumer<Duration> requestHandle;
-    private boolean hasSession;
+
+    /** The size from which the library has derived its current timeout. */
+    private int size;
+
     private int timeouts;
     private int hurried;
     private int sinceSlow = HURRIED;
@@ -104,11 +106,11 @@ final class Hosts implements HostProvider {
         this.attempts = attempts;
         this.away = away;
         this.hurry = hurry;
-        this.initialSize =
+        this.size =
                 slowAttempt
                         .map(timeout -> (int) Math.max(1, terms.session().dividedBy(timeout)))
                         .orElse(toldSize);
-        this.initialTimeout = terms.session().dividedBy(initialSize);
+        this.session = terms.session();
         this.requestHandle = requestHandle;
         this.attemptAt = ticker.nanos();
     }
@@ -121,7 +123,7 @@ final class Hosts implements HostProvider {
     /** The library asks before its first attempt, and again after each successful one. */
     @Override
     public int size() {
-        return begun ? toldSize : initialSize;
+        return begun ? toldSize : size;
     }
 
     /** Blocks the sending thread while all servers are away, and after each was tried in vain. */
@@ -129,7 +131,7 @@ final class Hosts implements HostProvider {
     public InetSocketAddress next(long pauseMillis) {
         boolean failed = sinceConnected > 0;
         // After the library's sleep, the duration says nothing about the attempt.
-        if (failed && !naps && !hasSession) {
+        if (failed && !naps) {
             countTimeout(Duration.ofNanos(ticker.nanos() - attemptAt));
         }
         boolean slow =
@@ -152,11 +154,12 @@ final class Hosts implements HostProvider {
     }
 
     private void countTimeout(Duration lastAttempt) {
-        timeouts = lastAttempt.compareTo(initialTimeout.dividedBy(2)) > 0 ? timeouts + 1 : 0;
-        boolean canGrow = initialSize > 1 && initialTimeout.compareTo(LONGEST_ATTEMPT) < 0;
+        Duration timeout = session.dividedBy(size);
+        timeouts = lastAttempt.compareTo(timeout.dividedBy(2)) > 0 ? timeouts + 1 : 0;
+        boolean canGrow = size > 1 && timeout.compareTo(LONGEST_ATTEMPT) < 0;
         if (canGrow && timeouts == servers.size() / 2 + 1) {
             requestHandle.accept(
-                    Collections.min(List.of(initialTimeout.multipliedBy(2), LONGEST_ATTEMPT)));
+                    Collections.min(List.of(timeout.multipliedBy(2), LONGEST_ATTEMPT)));
         }
     }
 
@@ -221,7 +224,8 @@ final class Hosts implements HostProvider {
     public void onConnected() {
         sinceConnected = 0;
         hurried = 0;
-        hasSession = true;
+        timeouts = 0;
+        size = toldSize;
     }
 
     @Override

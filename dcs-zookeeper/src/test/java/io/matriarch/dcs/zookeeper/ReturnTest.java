@@ -62,11 +62,12 @@ class ReturnTest {
     }
 
     @Test
-    void aHandleWithASessionIsNotReplaced() {
+    void afterAConnectionTheUsualTimeoutIsDoubled() {
+        slowAttempt = Optional.of(Duration.ofSeconds(4));
         Hosts hosts = hosts(server -> false);
         hosts.onConnected();
         failAfter(hosts, 1, 1, 1, 1, 1, 1);
-        assertThat(timeouts).isEmpty();
+        assertThat(timeouts).containsExactly(2L);
     }
 
     private void failAfter(Hosts hosts, int... seconds) {

@@ -7,6 +7,8 @@ import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
+import io.matriarch.spi.LeaderUpdate;
+import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
 import java.net.InetSocketAddress;
@@ -74,6 +76,21 @@ class ZooKeeperSlowResponseTest {
         int before = connectionsOpened();
         writeThreeTimes(10);
         assertThat(connectionsOpened()).isEqualTo(before);
+    }
+
+    @Test
+    void theLeaseOutlivesAReconnection() {
+        open();
+        dcs.touch(Opening.replica("a", "{}"), Opening.within(60));
+        Snapshot free = dcs.read(Opening.SCOPE, Opening.within(60));
+        assertThat(dcs.acquire(free, Opening.within(60)).isApplied()).isTrue();
+        proxies.forEach(proxy -> proxy.delayReplies(DELAY));
+        int before = connectionsOpened();
+
+        Snapshot held = dcs.read(Opening.SCOPE, Opening.within(30));
+
+        assertThat(connectionsOpened()).isGreaterThan(before);
+        assertThat(dcs.renew(held, LeaderUpdate.NONE, Opening.within(30)).isApplied()).isTrue();
     }
 
     private int connectionsOpened() {
