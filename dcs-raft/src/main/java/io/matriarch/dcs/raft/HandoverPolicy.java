@@ -59,23 +59,30 @@ record HandoverPolicy(
                                         .map(successor -> new Handover(successor, Cause.DISK)));
     }
 
-    /** For a leader that is about to stop. Empty if the others would have no quorum without it. */
+    /**
+     * For a leader that is about to stop. Any follower will do if none has a majority, because a
+     * voter that has just started is missing from the reports.
+     */
     Optional<Address> successorAtStop() {
-        return successor((voter, candidate) -> voter.linkWith(candidate) != LinkState.DOWN);
+        return successor((voter, candidate) -> voter.linkWith(candidate) != LinkState.DOWN)
+                .or(() -> best(followers.stream()));
     }
 
     boolean isStalled() {
         return flushTime.compareTo(stallLimit) >= 0;
     }
 
-    /**
-     * A candidate that a majority prefers, itself included. One that has caught up comes first,
-     * because a transfer waits for that; then the one with the fastest disk.
-     */
+    /** A candidate that a majority prefers, itself included. */
     private Optional<Address> successor(BiPredicate<Follower, Follower> prefers) {
-        return followers.stream()
-                .filter(candidate -> prefers.test(candidate, candidate))
-                .filter(candidate -> supporters(candidate, prefers).count() > voters / 2)
+        return best(
+                followers.stream()
+                        .filter(candidate -> prefers.test(candidate, candidate))
+                        .filter(candidate -> supporters(candidate, prefers).count() > voters / 2));
+    }
+
+    /** One that has caught up, because a transfer waits for that; then the fastest disk. */
+    private Optional<Address> best(Stream<Follower> candidates) {
+        return candidates
                 .min(
                         Comparator.comparing((Follower candidate) -> !candidate.caughtUp())
                                 .thenComparing(this::flushTimeOf))

@@ -297,7 +297,7 @@ final class MemberSurvey {
                         .filter(voter -> voter.error().equals(Response.ONLY_FORWARDED))
                         .map(
                                 voter ->
-                                        "Raft leader %s %s; check the firewall and the network"
+                                        "Raft leader %s %s; check the firewall, the network and the load of its host"
                                                 .formatted(voter.address(), voter.error()));
         Stream<String> withoutVote =
                 nonVoters().stream()
@@ -349,8 +349,14 @@ final class MemberSurvey {
         if (voter.info().isEmpty()) {
             return Server.silent(address, voter.error());
         }
-        return quorum
+        if (!quorum) {
+            return Server.silent(address, "the Raft member has no quorum");
+        }
+        // With a full or hung disk, it still responds, but cannot replace another voter.
+        return voter.knowsLeader()
                 ? Server.answering(address, Optional.empty())
-                : Server.silent(address, "the Raft member has no quorum");
+                : Server.silent(
+                        address,
+                        "the Raft member does not follow the leader (check its log, its disk and its network)");
     }
 }

@@ -323,6 +323,34 @@ class SickMemberTest {
     }
 
     @Test
+    void aLeaderThatStopsHandsOverWhileAnotherVoterRestarts() {
+        int restarting = (leader + 1) % ALL.size();
+        cluster.stop(restarting);
+        Deadline noticed = within(3);
+        await("the leader misses it", () -> write(within(30)) != null && noticed.passed());
+
+        cluster.handOver(leader);
+
+        assertThat(cluster.division(leader).getInfo().isLeader()).isFalse();
+    }
+
+    @Test
+    void aVoterThatRespondsButFollowsNoLeaderIsReported() {
+        int hung = (leader + 1) % ALL.size();
+        resources.add(new SlowDisk(cluster.division(hung), Duration.ofSeconds(30)));
+        Wire wire = connect(Map.of());
+
+        await(
+                "only that voter is in trouble",
+                () ->
+                        MemberSurvey.take(wire, addresses, within(2)).report().servers().stream()
+                                .filter(server -> server.trouble().isPresent())
+                                .map(server -> server.address())
+                                .toList()
+                                .equals(List.of(addresses.get(hung).toString())));
+    }
+
+    @Test
     void slowCommitsCauseNoCopiesAndNoConnections() throws Exception {
         for (int member : ALL) {
             resources.add(new SlowDisk(cluster.division(member), Duration.ofSeconds(2)));
