@@ -162,7 +162,15 @@ final class CellRunner {
      * Returns when the fault has outlasted the lease, and writes are steady or the time is over.
      */
     private EndOfFault observe(Cell cell, Topology before, long start) throws Exception {
-        long seconds = cluster.software().lease().toSeconds() * 3 / 2 + 5;
+        // An overloaded host can be fenced again soon after it has taken over.
+        boolean overloadedFailover =
+                cell.target() == Role.PRIMARY
+                        && cell.fault() instanceof FaultPair
+                        && cell.limits().equals(Optional.of(Limits.NO_CONNECTION_STORM));
+        long seconds =
+                overloadedFailover
+                        ? LONGEST_FAULT.toSeconds()
+                        : cluster.software().lease().toSeconds() * 3 / 2 + 5;
         Duration shortestFault = Duration.ofSeconds(Long.getLong("cells.seconds", seconds));
         // If writes stop although they must not, the cell has failed already.
         Duration limit = cell.mayStopWrites() ? LONGEST_FAULT : Duration.ZERO;

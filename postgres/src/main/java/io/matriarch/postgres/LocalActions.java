@@ -92,7 +92,8 @@ record LocalActions(PostgresWiring parts) implements ActionPort {
     }
 
     private boolean checkpoint() {
-        try (Connection connection = Sql.unhurried(parts.installation.get().login());
+        try (Connection connection =
+                        Sql.unhurried(Sql.withLongLoginTimeout(parts.installation.get().login()));
                 Statement statement = connection.createStatement()) {
             statement.execute("CHECKPOINT");
             return true;

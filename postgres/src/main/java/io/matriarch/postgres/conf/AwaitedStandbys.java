@@ -13,6 +13,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,9 @@ public final class AwaitedStandbys {
     private final PostmasterTracker tracker;
     private final ParameterOverrides overrides;
     private final Reloader reloader;
+
+    /** The values for which a login is in progress. A repeated request starts no second one. */
+    private final Set<StandbyNames> loggingIn = ConcurrentHashMap.newKeySet();
 
     public AwaitedStandbys(
             Supplier<Installation> installation,
@@ -57,7 +62,10 @@ public final class AwaitedStandbys {
     }
 
     private void awaitAndStir(StandbyNames names) throws SQLException {
-        try (Connection connection = Sql.unhurried(installation.get().login());
+        if (!loggingIn.add(names)) {
+            return;
+        }
+        try (Connection connection = logIn(names);
                 Statement statement = connection.createStatement()) {
             long end = System.nanoTime() + LIMIT.toNanos();
             Cancellation wait = new Cancellation();
@@ -68,6 +76,14 @@ public final class AwaitedStandbys {
             }
             stir(statement);
             new StandbySlotList(installation, tracker, overrides).createMissing(connection);
+        }
+    }
+
+    private Connection logIn(StandbyNames names) throws SQLException {
+        try {
+            return Sql.unhurried(Sql.withLongLoginTimeout(installation.get().login()));
+        } finally {
+            loggingIn.remove(names);
         }
     }
 

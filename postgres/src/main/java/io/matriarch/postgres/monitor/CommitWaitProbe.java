@@ -45,7 +45,7 @@ final class CommitWaitProbe {
     private final Executor background;
 
     CommitWaitProbe(Map<String, String> address, Executor background) {
-        this.address = address;
+        this.address = Sql.withLongLoginTimeout(address);
         this.background = background;
     }
 

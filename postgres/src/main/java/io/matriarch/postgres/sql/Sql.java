@@ -28,6 +28,8 @@ public final class Sql {
     public static final String REPLICATION_CHECK = "Matriarch (replication check)";
 
     private static final Duration CONNECT = Duration.ofSeconds(3);
+    private static final Duration LONG_LOGIN = Duration.ofSeconds(15);
+    private static final String LOGIN_TIMEOUT = "login_timeout";
     private static final String HEARTBEAT = "Patroni heartbeat";
     private static final Set<String> CONNECTION_CLASSES = Set.of("08", "57");
     private static final String CANNOT_CONNECT_NOW = "57P03";
@@ -35,6 +37,17 @@ public final class Sql {
     private static final String DIRECT = "direct";
 
     private Sql() {}
+
+    /**
+     * These keys, for background work that is repeated until it succeeds. On a host that is short
+     * of CPU time, a login can take more than the usual 3 s. The driver goes on with a login that
+     * has timed out, so another one would only add to the load.
+     */
+    public static Map<String, String> withLongLoginTimeout(Map<String, String> keys) {
+        Map<String, String> all = new HashMap<>(keys);
+        all.put(LOGIN_TIMEOUT, Long.toString(LONG_LOGIN.toSeconds()));
+        return all;
+    }
 
     /**
      * Statements end after 2 s and no answer is awaited for more than 3 s. A superuser needs no
@@ -268,7 +281,8 @@ public final class Sql {
         PGProperty.ASSUME_MIN_SERVER_VERSION.set(properties, "12");
         PGProperty.PREFER_QUERY_MODE.set(properties, "simple");
         PGProperty.CONNECT_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
-        PGProperty.LOGIN_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
+        PGProperty.LOGIN_TIMEOUT.set(
+                properties, keys.getOrDefault(LOGIN_TIMEOUT, Long.toString(CONNECT.toSeconds())));
         PGProperty.TCP_KEEP_ALIVE.set(properties, true);
         return properties;
     }
