@@ -81,7 +81,7 @@ final class AdminRequests {
                 "voter",
                 voter,
                 "healthy",
-                voter && member.knowsLeader(),
+                voter && member.isHealthy(),
                 "state",
                 state,
                 "commit_index",

@@ -39,6 +39,9 @@ final class MemberSurvey {
     /** A takeover needs several commits in a row, and each can wait for such a flush. */
     private static final Duration SLOW_FLUSH = Duration.ofMillis(250);
 
+    /** Longer than the lease of a generated cluster can wait. */
+    private static final Duration HUNG_FLUSH = Duration.ofSeconds(10);
+
     /**
      * The response of one member.
      *
@@ -98,6 +101,12 @@ final class MemberSurvey {
                                             reply.getRoleInfoProto(),
                                             ChronoUnit.FOREVER.getDuration()))
                     .isPresent();
+        }
+
+        /** Whether it could take the place of another voter in the quorum. */
+        boolean isHealthy() {
+            return knowsLeader()
+                    && flushTime().filter(it -> it.compareTo(HUNG_FLUSH) >= 0).isEmpty();
         }
 
         long commitIndex() {
@@ -352,11 +361,10 @@ final class MemberSurvey {
         if (!quorum) {
             return Server.silent(address, "the Raft member has no quorum");
         }
-        // With a full or hung disk, it still responds, but cannot replace another voter.
-        return voter.knowsLeader()
+        return voter.isHealthy()
                 ? Server.answering(address, Optional.empty())
                 : Server.silent(
                         address,
-                        "the Raft member does not follow the leader (check its log, its disk and its network)");
+                        "the Raft member responds, but stores no entries (its disk may be full or hung)");
     }
 }

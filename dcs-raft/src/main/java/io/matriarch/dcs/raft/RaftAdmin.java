@@ -136,7 +136,7 @@ final class RaftAdmin implements AutoCloseable {
             return survey;
         }
         List<Response> rest = votersExcept(survey, member);
-        long healthy = rest.stream().filter(Response::knowsLeader).count();
+        long healthy = rest.stream().filter(Response::isHealthy).count();
         if (rest.isEmpty()) {
             throw new Refusal("%s is the only Raft voter", member);
         }

@@ -335,7 +335,7 @@ class SickMemberTest {
     }
 
     @Test
-    void aVoterThatRespondsButFollowsNoLeaderIsReported() {
+    void aVoterWithAHungDiskIsReportedAsFailed() {
         int hung = (leader + 1) % ALL.size();
         resources.add(new SlowDisk(cluster.division(hung), Duration.ofSeconds(30)));
         Wire wire = connect(Map.of());
