@@ -398,7 +398,10 @@ public final class LeaseMachine {
 
     private void hold(Lease lease, boolean found, Request ended) {
         Duration reported = TtlLimit.ttlOf(Optional.of(lease), status, context);
-        LeaseStatus granted = new LeaseStatus(LeaseState.HELD, Optional.of(lease), reported, found);
+        // A raised ttl can be reported late, and the margin for clock drift covers only this one.
+        Lease usable = TtlLimit.endingBy(lease, now + reported.toNanos());
+        LeaseStatus granted =
+                new LeaseStatus(LeaseState.HELD, Optional.of(usable), reported, found);
         enter(ended.limit().map(limit -> limit.applyTo(granted)).orElse(granted));
         Duration ttl = status.effectiveTtl();
         Duration interval = ttl.dividedBy(ttl.compareTo(SHORT_TTL) < 0 ? 5 : 3);
