@@ -1,5 +1,9 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Settings;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.Comparator;
@@ -101,18 +105,25 @@ final class Operator {
         }
     }
 
-    /** Patroni prints no remedy, and waits forever for a member with more WAL that cannot lead. */
+    /**
+     * Patroni prints no remedy. It waits forever for a member with more WAL that cannot lead, and
+     * if it lags by more than {@code maximum_lag_on_failover}.
+     */
     boolean patroniWaits() {
         return cluster.store().holder().isEmpty()
                 && candidates().stream()
                         .filter(node -> cluster.voters().contains(node.name()))
                         .findFirst()
-                        .filter(
-                                best ->
-                                        best.isPeer()
-                                                && best.server().position()
-                                                        < byWal().get(0).server().position())
+                        .filter(best -> best.isPeer() && isBehind(best))
                         .isPresent();
+    }
+
+    private boolean isBehind(Node member) {
+        long position = member.server().position();
+        ClusterView view = ClusterCodec.view(cluster.store().snapshot());
+        Settings settings = DynamicConfig.settings(view.config().orElse(Map.of())).settings();
+        return position < byWal().get(0).server().position()
+                || view.status().optime().bytes() - position > settings.maximumLagOnFailover();
     }
 
     private List<Node> candidates() {
