@@ -159,7 +159,7 @@ final class ModelSlotMaintenance {
             world.trace(node.name(), "reports slot " + name + ": " + it.notice());
             if (it.notice() == SlotAction.Notice.REPLACED
                     || it.notice() == SlotAction.Notice.NOT_INHERITED) {
-                permanent.resynchronize(name);
+                permanent.resynchronize(name, node);
             }
         }
     }

@@ -5,6 +5,7 @@ import io.matriarch.engine.model.SlotSettings.Decoding;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The database of the permanent logical slots, and their consumers. C3: no consumer skips a change
@@ -15,12 +16,21 @@ final class PermanentSlots {
 
     private final World world;
     private final Map<String, Lsn> consumed = new HashMap<>();
+
+    /** The member that has created each slot again, if that member runs Patroni. */
+    private final Map<String, String> recreatedByPatroni = new HashMap<>();
+
+    private Consumer<Assumption> assumed = any -> {};
     private boolean renamed;
     private int count;
     private boolean otherPlugin;
 
     PermanentSlots(World world) {
         this.world = world;
+    }
+
+    void countAssumptionsIn(Verdicts verdicts) {
+        assumed = verdicts::assumed;
     }
 
     /** Returns the change of the dynamic configuration. */
@@ -63,8 +73,9 @@ final class PermanentSlots {
     }
 
     /** The operator has read a warning, and resynchronizes the consumer. */
-    void resynchronize(String slot) {
+    void resynchronize(String slot, Node primary) {
         consumed.remove(slot);
+        recreatedByPatroni.compute(slot, (name, old) -> primary.isPeer() ? primary.name() : null);
     }
 
     /** Each consumer reads from the position of its slot to the end of the WAL. */
@@ -81,7 +92,16 @@ final class PermanentSlots {
 
     private ModelSlotMaintenance.SlotFile consume(
             Server primary, String name, ModelSlotMaintenance.SlotFile slot) {
-        if (slot.position().after(consumed.getOrDefault(name, slot.position()))) {
+        boolean skips = slot.position().after(consumed.getOrDefault(name, slot.position()));
+        // Patroni does not publish that it has created a slot again, so the old one looks valid.
+        boolean mayBeOldSlot =
+                !recreatedByPatroni.getOrDefault(name, primary.name()).equals(primary.name());
+        if (mayBeOldSlot) {
+            recreatedByPatroni.remove(name);
+        }
+        if (skips && mayBeOldSlot) {
+            assumed.accept(Assumption.PATRONI_MEMBER);
+        } else if (skips) {
             world.violated(
                     "C3",
                     "the consumer of %s skips from %s to %s on %s without a warning"

@@ -45,6 +45,7 @@ final class Simulation {
         BootstrapCheck bootstrap = new BootstrapCheck(cluster, timing);
         world.watch(bootstrap);
         this.player = new ScenarioPlayer(cluster, faults, bootstrap::faultInjected);
+        cluster.fleet().permanentSlots().countAssumptionsIn(checks.verdicts());
         this.liveness = new LivenessCheck(cluster, checks.verdicts(), timing);
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
 import io.matriarch.engine.port.PeerPort;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * P13: after the faults, a standby is repaired as far as its settings allow. Otherwise it reports a
@@ -54,15 +54,22 @@ record StandbyRemedies(Cluster cluster) {
         World world = cluster.world();
         HaMember member = (HaMember) node.control().orElseThrow();
         member.monitorProblems(new Diagnostics(cluster, node));
-        Optional<String> reinit = Optional.of("matriarchctl reinit sim " + node.name());
-        if (!world.runUntil(
-                () -> member.problems().stream().map(Problem::command).anyMatch(reinit::equals),
-                DIAGNOSIS)) {
+        Supplier<Optional<String>> reinit =
+                () ->
+                        member.problems().stream()
+                                .flatMap(problem -> problem.command().stream())
+                                .filter(
+                                        command ->
+                                                command.startsWith(
+                                                        "matriarchctl reinit sim " + node.name()))
+                                .findFirst();
+        if (!world.runUntil(() -> reinit.get().isPresent(), DIAGNOSIS)) {
             violated(node, "has no remedy in " + member.problems());
             return;
         }
-        world.trace("##", "the operator runs: " + reinit.get());
-        Faults.reinitialize(node, false);
+        String command = reinit.get().orElseThrow();
+        world.trace("##", "the operator runs: " + command);
+        Faults.reinitialize(node, command.endsWith("--from-leader"));
         if (!world.runUntil(node.server()::isStreaming, REINITIALIZATION)) {
             violated(node, "does not stream after its remedy");
         }

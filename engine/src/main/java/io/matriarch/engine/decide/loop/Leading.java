@@ -19,6 +19,8 @@ import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -110,15 +112,21 @@ final class Leading {
         return Optional.empty();
     }
 
-    /** The successor may have been demoted since, and still have the only copy of its commits. */
+    /**
+     * The successor may have been demoted or stopped since, and still have the only copy of its
+     * commits. Without its WAL position, its term tells the timeline.
+     */
     private static boolean isSuccessor(Situation s, Member other, PeerStatus status) {
         int timeline = s.myWal().map(wal -> wal.branch().timeline()).orElse(0);
+        Optional<Term> term = s.term().filter(it -> it.leader().equals(other.name()));
         return status.runningAsPrimary()
-                || status.running()
-                        && s.term().filter(term -> term.leader().equals(other.name())).isPresent()
-                        && status.wal()
-                                .filter(wal -> wal.branch().timeline() > timeline)
-                                .isPresent();
+                || term.map(
+                                it ->
+                                        status.wal()
+                                                .map(WalPosition::branch)
+                                                .orElse(it.timelines().current()))
+                        .filter(branch -> branch.timeline() > timeline)
+                        .isPresent();
     }
 
     /** Begins a term, and lets the next rule run at once. */

@@ -106,11 +106,17 @@ final class ReplicationChecks {
                                 "%s has diverged from %s and cannot replicate"
                                         .formatted(name, source))
                         .withEvidence(evidence);
-        return Optional.of(
-                withReinit(
-                        finding,
-                        "%s; that discards the commits that only %s has, so copy its data directory first if you need them"
-                                .formatted(options, name)));
+        String remedy =
+                "%s; that discards the commits that only %s has, so copy its data directory first if you need them"
+                        .formatted(options, name);
+        if (s.me().copiesWithoutLeader() && !s.named()) {
+            return Optional.of(
+                    finding.withRemedy(
+                            remedy
+                                    + "; without --from-leader it restores a backup, which may have diverged too",
+                            Commands.reinit(s) + " --from-leader"));
+        }
+        return Optional.of(withReinit(finding, remedy));
     }
 
     /** The leader of a standby cluster cannot be reinitialized while it leads. */

@@ -134,8 +134,12 @@ public final class Rewinds {
                         : " (with use_pg_rewind: true it would be rewound automatically)");
     }
 
+    /** A backup can have diverged too. */
     private static String reinitHint(Situation s) {
-        return "; to reinitialize this member, run: matriarchctl reinit %s %s"
-                .formatted(s.me().scope(), s.me().name());
+        return "; to reinitialize this member, run: matriarchctl reinit %s %s%s"
+                .formatted(
+                        s.me().scope(),
+                        s.me().name(),
+                        s.me().copiesWithoutLeader() ? " --from-leader" : "");
     }
 }
