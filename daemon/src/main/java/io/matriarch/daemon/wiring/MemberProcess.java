@@ -30,6 +30,7 @@ import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -212,7 +213,7 @@ public final class MemberProcess {
     /** By its lock file; the member itself looks closer. */
     private boolean serverRuns() {
         Path lock = Path.of(local.postgresql(Map.of()).dataDir()).resolve("postmaster.pid");
-        try (Stream<String> lines = Files.lines(lock)) {
+        try (Stream<String> lines = Files.lines(lock, StandardCharsets.ISO_8859_1)) {
             return lines.findFirst()
                     .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.trim())))
                     .isPresent();

@@ -1,14 +1,18 @@
 package io.matriarch.postgres.bootstrap;
 
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.PostgresFeature;
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.sql.Dsn;
 import io.matriarch.postgres.sql.Sql;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +35,9 @@ public record RunningServer(
         List<String> accessRules,
         List<String> userNames,
         List<String> hosts) {
+    /** A "#" between double quotes begins no comment. */
+    private static final String BEFORE_COMMENT = "(?s)^((?:[^\"#]++|\"[^\"]*+\")*+)#.*";
+
     private static final String SETTINGS =
             "SELECT name, current_setting(name) FROM pg_settings WHERE name IN ('data_directory',"
                     + " 'port', 'listen_addresses', 'cluster_name', 'unix_socket_directories')"
@@ -90,23 +97,40 @@ public record RunningServer(
 
     private static List<String> hosts(Statement statement) throws SQLException {
         int major = statement.getConnection().getMetaData().getDatabaseMajorVersion();
-        // The file is optional, hence missing_ok.
-        return PostgresFeature.HOSTS_FILE.isIn(major)
-                ? withoutComments(
-                        text(statement, "SELECT pg_read_file(current_setting('hosts_file'), true)"))
-                : List.of();
+        return PostgresFeature.HOSTS_FILE.isIn(major) ? lines(statement, "hosts_file") : List.of();
     }
 
-    private static List<String> lines(Statement statement, String file) throws SQLException {
-        return withoutComments(
-                text(statement, "SELECT pg_read_file(current_setting('" + file + "'))"));
+    /** No lines if the file is missing. The server would refuse to read other encodings as text. */
+    private static List<String> lines(Statement statement, String setting) throws SQLException {
+        String query =
+                "SELECT encode(pg_read_binary_file(f, 0, (pg_stat_file(f, true)).size, true), 'hex') FROM current_setting('%s') f";
+        String hex = text(statement, query.formatted(setting));
+        return rules(setting, LosslessText.decode(HexFormat.of().parseHex(hex)));
     }
 
-    private static List<String> withoutComments(String content) {
-        return content.lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .toList();
+    /** A YAML file holds only Unicode, so a comment in another encoding is left out. */
+    private static List<String> rules(String setting, String content) {
+        List<String> rules =
+                content.lines()
+                        .map(
+                                line ->
+                                        isUnicode(line)
+                                                ? line
+                                                : line.replaceFirst(BEFORE_COMMENT, "$1"))
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .toList();
+        if (!rules.stream().allMatch(RunningServer::isUnicode)) {
+            throw new ConfigException(
+                    "a rule in the server's "
+                            + setting
+                            + " is not valid UTF-8, so it cannot be put into YAML; convert that file with iconv");
+        }
+        return rules;
+    }
+
+    private static boolean isUnicode(String text) {
+        return StandardCharsets.UTF_8.newEncoder().canEncode(text);
     }
 
     private static String text(Statement statement, String query) throws SQLException {

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** A setting in postgresql.conf, with any text as its value. A line break must not stand in one. */
 public final class ConfigLine {
-    private static final Pattern ESCAPED = Pattern.compile("\\\\(.)|''");
+    private static final Pattern ESCAPED = Pattern.compile("(?d)\\\\(.)|''");
 
     private ConfigLine() {}
 
@@ -23,7 +23,7 @@ public final class ConfigLine {
     public static Optional<String> read(String file, String name) {
         Matcher line =
                 Pattern.compile(
-                                "(?m)^"
+                                "(?dm)^"
                                         + Pattern.quote(name)
                                         + "\\s*=\\s*'((?:[^'\\\\]|\\\\.|'')*)'")
                         .matcher(file);

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public final class ConfigReader {
     private static final Pattern SETTING =
             Pattern.compile(
-                    "(?m)^[ \\t]*+([\\w.$]++)[ \\t=]*+(?:'((?:[^'\\\\\\n]++|\\\\.|'')*+)'|([^\\s#']+))");
+                    "(?dm)^[ \\t]*+([\\w.$]++)[ \\t=]*+(?:'((?:[^'\\\\\\n]++|\\\\.|'')*+)'|([^\\s#']+))");
 
     private ConfigReader() {}
 

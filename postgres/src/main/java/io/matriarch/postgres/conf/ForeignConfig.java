@@ -1,11 +1,10 @@
 package io.matriarch.postgres.conf;
 
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.ServerFiles;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,15 +31,15 @@ public record ForeignConfig(Path main) {
     /** What names a place of this machine, where our own files or another machine's are. */
     private static final Pattern PLACE =
             Pattern.compile(
-                    "(?im)^(?=\\s*(?:data_directory|config_file|hba_file|ident_file|hosts_file"
+                    "(?dim)^(?=\\s*(?:data_directory|config_file|hba_file|ident_file|hosts_file"
                             + "|external_pid_file|stats_temp_directory)\\b)");
 
     private static final Pattern INCLUDE =
             Pattern.compile(
-                    "(?im)^\\s*(include|include_if_exists|include_dir)\\b[\\s=]*'((?:[^']|'')*)'.*$");
+                    "(?dim)^\\s*(include|include_if_exists|include_dir)\\b[\\s=]*'((?:[^']|'')*)'.*$");
 
     /** The first word of start.conf that is no comment. */
-    private static final Pattern START = Pattern.compile("(?m)^\\s*([^#\\s]+)");
+    private static final Pattern START = Pattern.compile("(?dm)^\\s*([^#\\s]+)");
 
     /**
      * The one that the last start has read. If nobody knows that and the data directory holds none,
@@ -96,11 +95,11 @@ public record ForeignConfig(Path main) {
 
     Optional<Path> place(String setting) throws IOException {
         Matcher line =
-                Pattern.compile("(?im)^\\s*" + setting + "\\s*=?\\s*'([^']+)'")
+                Pattern.compile("(?dim)^\\s*" + setting + "\\s*=?\\s*'([^']+)'")
                         .matcher(inlined(main, 0));
         Optional<Path> last = Optional.empty();
         while (line.find()) {
-            last = Optional.of(main.resolveSibling(line.group(1)));
+            last = Optional.of(main.resolveSibling(LosslessText.path(line.group(1))));
         }
         return last;
     }
@@ -113,16 +112,7 @@ public record ForeignConfig(Path main) {
     Optional<String> rules(String setting, Path own) throws IOException {
         Path usual = Files.exists(own) ? own : main.resolveSibling(own.getFileName());
         Path file = place(setting).orElse(usual);
-        return Files.isRegularFile(file) ? Optional.of(read(file)) : Optional.empty();
-    }
-
-    /** PostgreSQL does not mind in which encoding a comment is. */
-    private static String read(Path file) throws IOException {
-        try {
-            return Files.readString(file);
-        } catch (CharacterCodingException e) {
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
-        }
+        return Files.isRegularFile(file) ? Optional.of(LosslessText.read(file)) : Optional.empty();
     }
 
     /** All of it in one text, without places, so that it can travel to other members. */
@@ -132,9 +122,10 @@ public record ForeignConfig(Path main) {
 
     private static String inlined(Path file, int depth) throws IOException {
         StringBuilder text = new StringBuilder();
-        Matcher include = INCLUDE.matcher(read(file));
+        Matcher include = INCLUDE.matcher(LosslessText.read(file));
         while (include.find()) {
-            Path named = file.resolveSibling(include.group(2).replace("''", "'"));
+            Path named =
+                    file.resolveSibling(LosslessText.path(include.group(2).replace("''", "'")));
             StringBuilder included = new StringBuilder("# " + include.group().strip());
             for (Path each : depth < 10 ? named(named) : List.<Path>of()) {
                 included.append('\n').append(inlined(each, depth + 1));
@@ -193,6 +184,6 @@ public record ForeignConfig(Path main) {
                         text -> text.lines().filter(ForeignConfig::isComment).forEach(lines::add));
         lines.add("manual\n");
         // In place: it has to stay readable for all.
-        Files.writeString(start(), String.join("\n", lines));
+        Files.write(start(), LosslessText.encode(String.join("\n", lines)));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.conf;
 
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.ServerFiles;
 import java.io.IOException;
@@ -38,7 +39,7 @@ public record LastStart(Map<String, String> options, Optional<Path> directory) {
                         option.substring(0, equals).replace('-', '_'),
                         option.substring(equals + 1));
             } else if (before.equals(DIRECTORY)) {
-                directory = Optional.of(Path.of(word));
+                directory = Optional.of(LosslessText.path(word));
             }
         }
         return new LastStart(options, directory);
@@ -55,7 +56,7 @@ public record LastStart(Map<String, String> options, Optional<Path> directory) {
     /** The main file that it read; empty if that cannot be told, or is not there any more. */
     Optional<Path> configuration() {
         return Optional.ofNullable(options.get("config_file"))
-                .map(Path::of)
+                .map(LosslessText::path)
                 .or(() -> directory.map(folder -> folder.resolve(ForeignConfig.NAME)))
                 // A relative name says nothing without the place where the server was started.
                 .filter(file -> file.isAbsolute() && Files.isRegularFile(file));

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.conf;
 
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
@@ -37,8 +38,11 @@ public final class SocketLocks {
             for (String directory :
                     settings.getOrDefault("unix_socket_directories", DEFAULT_DIRECTORIES)
                             .split(",")) {
-                Path lock = data.resolve(directory.strip().replace("\"", "")).resolve(name);
-                if (Files.isReadable(lock) && isStale(Files.readAllLines(lock), processes)) {
+                Path lock =
+                        data.resolve(LosslessText.path(directory.strip().replace("\"", "")))
+                                .resolve(name);
+                if (Files.isReadable(lock)
+                        && isStale(LosslessText.read(lock).lines().toList(), processes)) {
                     Files.delete(lock);
                     LOG.info("removed the stale lock file \"{}\"", lock);
                 }

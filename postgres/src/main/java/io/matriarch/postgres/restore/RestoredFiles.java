@@ -1,6 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.restore.DataSet;
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.OperatorFiles;
 import io.matriarch.postgres.server.DataDirectory;
@@ -94,7 +95,7 @@ record RestoredFiles(RestoreDirectory directory) {
                 .orElse("")
                 .lines()
                 .map(line -> line.split(" ", 2))
-                .forEach(fields -> original.put(fields[0], Path.of(fields[1])));
+                .forEach(fields -> original.put(fields[0], LosslessText.path(fields[1])));
         for (String oid : original.keySet()) {
             if (!homes.containsKey(oid) && Files.isDirectory(scratch().resolve(oid))) {
                 requireOutside(original.get(oid));

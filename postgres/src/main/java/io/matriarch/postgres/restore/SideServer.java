@@ -3,6 +3,7 @@ package io.matriarch.postgres.restore;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.postgres.conf.ConfigLine;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.LoginTriggers;
@@ -104,11 +105,12 @@ record SideServer(RestoreDirectory directory, ProgramRunner programs, DataSet se
                         installation, directory.live().unfinished().vacant(), data(), control());
         settings.putAll(recovery);
         Path file =
-                Files.writeString(
+                Files.write(
                         directory.file("postgresql.conf"),
-                        settings.entrySet().stream()
-                                .map(it -> ConfigLine.write(it.getKey(), it.getValue()))
-                                .collect(Collectors.joining()));
+                        LosslessText.encode(
+                                settings.entrySet().stream()
+                                        .map(it -> ConfigLine.write(it.getKey(), it.getValue()))
+                                        .collect(Collectors.joining())));
         process().start(installation.tool("postgres"), List.of("--config-file=" + file), Map.of());
         return settings;
     }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.wal.HistoryFile;
@@ -53,7 +54,7 @@ final class SideTimelines {
         for (int number : WalDirectory.timelines(WalDirectory.fileNames(data))) {
             Path file = HistoryFile.of(data, number);
             if (Files.exists(WalDirectory.status(file, "ready"))) {
-                String text = HistoryFile.text(file);
+                String text = LosslessText.read(file);
                 String corrected = withoutUnreachedTimelines(text);
                 if (!corrected.equals(text)) {
                     installation.files().writeDurably(file, corrected);
@@ -67,7 +68,7 @@ final class SideTimelines {
         Path file = HistoryFile.of(data, newest(data));
         installation
                 .files()
-                .writeDurably(file, HistoryFile.text(file).stripTrailing() + mark.text() + "\n");
+                .writeDurably(file, LosslessText.read(file).stripTrailing() + mark.text() + "\n");
     }
 
     /** Deletes the files that the {@link RecoveryGate} has made in place of those segments. */

@@ -251,7 +251,7 @@ public final class Divergence {
     private boolean isNamesake(int timeline, List<HistoryLine> theirs) throws IOException {
         Path file = HistoryFile.of(installation.get().dataPath(), timeline);
         return Files.exists(file)
-                && isNamesake(timeline, HistoryFile.parse(Files.readString(file)), theirs);
+                && isNamesake(timeline, HistoryFile.parse(HistoryFile.text(file)), theirs);
     }
 
     /** Two sites may each have made a timeline of one number, and nothing but its begin tells. */

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.sql.PasswordFile;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public final class PasswordFiles {
                 Optional.ofNullable(System.getenv("PGSERVICEFILE"))
                         .map(Path::of)
                         .orElse(Path.of(System.getProperty("user.home"), ".pg_service.conf"));
-        String others = Files.isRegularFile(inherited) ? Files.readString(inherited) : "";
+        String others = Files.isRegularFile(inherited) ? LosslessText.read(inherited) : "";
         write(serviceFile(), "[%s]\nsslpassword=%s\n%s".formatted(SERVICE, sslPassword, others));
         rest.put("service", SERVICE);
         return rest;

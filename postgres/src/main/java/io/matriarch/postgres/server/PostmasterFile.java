@@ -1,8 +1,8 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +43,8 @@ public record PostmasterFile(
 
     public static Optional<PostmasterFile> read(Path dataDirectory) {
         try {
-            return parse(Files.readAllLines(dataDirectory.resolve("postmaster.pid")));
+            return parse(
+                    LosslessText.read(dataDirectory.resolve("postmaster.pid")).lines().toList());
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {

@@ -1,8 +1,8 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.LosslessText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ public final class ServerFiles {
 
     private void write(Path file, String content, Set<PosixFilePermission> mode)
             throws IOException {
-        write(file, content.getBytes(StandardCharsets.UTF_8), mode);
+        write(file, LosslessText.encode(content), mode);
     }
 
     private void write(Path file, byte[] content, Set<PosixFilePermission> mode)
@@ -69,7 +69,12 @@ public final class ServerFiles {
         Files.deleteIfExists(temporary);
         Files.createFile(temporary, PosixFilePermissions.asFileAttribute(mode));
         Files.setPosixFilePermissions(temporary, mode);
-        Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        try {
+            Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        } catch (IOException e) {
+            Files.deleteIfExists(temporary);
+            throw LosslessText.naming(file, e);
+        }
         giveAway(temporary);
         Files.move(
                 temporary,
@@ -116,15 +121,14 @@ public final class ServerFiles {
         return true;
     }
 
+    /** The file may have any bytes; see {@link LosslessText}. Empty if it does not exist. */
     public static Optional<String> read(Path file) throws IOException {
-        return Files.exists(file)
-                ? Optional.of(Files.readString(file, StandardCharsets.UTF_8))
-                : Optional.empty();
+        return Files.exists(file) ? Optional.of(LosslessText.read(file)) : Optional.empty();
     }
 
     public void copy(Path from, Path to) throws IOException {
         if (Files.isRegularFile(from)) {
-            update(to, Files.readString(from, StandardCharsets.UTF_8));
+            update(to, LosslessText.read(from));
         }
     }
 

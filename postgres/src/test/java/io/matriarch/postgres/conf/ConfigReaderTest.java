@@ -2,7 +2,10 @@ package io.matriarch.postgres.conf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.postgres.os.LosslessText;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -40,5 +43,16 @@ class ConfigReaderTest {
                                 "search_path",
                                 ""));
         assertThat(ConfigReader.read(directory.resolve("missing.conf"))).isEmpty();
+    }
+
+    @Test
+    void keepsTheBytesOfValuesAndOfFileNames(@TempDir Path directory) throws IOException {
+        Path included = Path.of(URI.create(directory.toUri() + "soci%E9t%E9.conf"));
+        Files.writeString(included, "search_path = 'société'", StandardCharsets.ISO_8859_1);
+        Path file = directory.resolve("postgresql.conf");
+        Files.writeString(file, "include 'société.conf'", StandardCharsets.ISO_8859_1);
+
+        assertThat(LosslessText.encode(ConfigReader.read(file).get("search_path")))
+                .isEqualTo("société".getBytes(StandardCharsets.ISO_8859_1));
     }
 }
