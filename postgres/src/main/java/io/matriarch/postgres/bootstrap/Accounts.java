@@ -3,6 +3,7 @@ package io.matriarch.postgres.bootstrap;
 import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.SingleUserSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Installation;
@@ -156,29 +157,26 @@ final class Accounts {
         environment.put("LC_ALL", "C");
         Path script =
                 installation.get().dataPath().resolve("matriarch.accounts." + System.nanoTime());
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "/bin/sh",
+                                "-c",
+                                // The passwords are gone whenever it is killed.
+                                "exec <\"$1\" && rm -f \"$1\" && shift && exec \"$0\" --single \"$@\""
+                                        + QUIET
+                                        + UNRESTRICTED
+                                        + " postgres",
+                                installation.get().tool("postgres"),
+                                script.toString(),
+                                "-D",
+                                installation.get().config().dataDir(),
+                                "--config-file=" + file));
+        SingleUserSettings.of(installation.get(), file)
+                .forEach((name, value) -> words.add("--" + name + "=" + value));
         installation.get().files().writePrivate(script, String.join("\n", statements) + "\n");
         try {
-            return installation
-                    .get()
-                    .commands()
-                    .run(
-                            List.of(
-                                    "/bin/sh",
-                                    "-c",
-                                    // The passwords are gone whenever it is killed.
-                                    "exec <\"$2\" && rm -f \"$2\" &&"
-                                            + " exec \"$0\" --single -D \"$1\""
-                                            + " --config-file=\"$3\""
-                                            + QUIET
-                                            + UNRESTRICTED
-                                            + " postgres",
-                                    installation.get().tool("postgres"),
-                                    installation.get().config().dataDir(),
-                                    script.toString(),
-                                    file.toString()),
-                            environment,
-                            LIMIT,
-                            cancellation);
+            return installation.get().commands().run(words, environment, LIMIT, cancellation);
         } finally {
             Files.deleteIfExists(script);
         }

@@ -125,6 +125,44 @@ class AdoptionTest {
     }
 
     @Test
+    void settingsFromTheCommandLineThatItsDataNeedsAreKept() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            Path etc = packaged(a);
+            Files.writeString(etc.resolve("start.conf"), "manual\n");
+            Map<String, String> needed =
+                    Map.of(
+                            "wal_level", "logical",
+                            "max_replication_slots", "12",
+                            "max_prepared_transactions", "2",
+                            "track_commit_timestamp", "on");
+            StringBuilder options = new StringBuilder("-c config_file=" + etc + "/postgresql.conf");
+            needed.forEach((name, value) -> options.append(" -c " + name + "=" + value));
+            String script =
+                    """
+                    %1$s/pg_ctl start -w -D %2$s -l %3$s/packaged.log -o '%4$s'
+                    %1$s/psql -h %3$s -p %5$d -v ON_ERROR_STOP=1 postgres <<END
+                    SELECT pg_create_logical_replication_slot('cdc', 'pgoutput');
+                    SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 11) n;
+                    CREATE TABLE t AS SELECT 1;
+                    BEGIN; INSERT INTO t VALUES (2); PREPARE TRANSACTION 'open';
+                    END
+                    %1$s/pg_ctl stop -w -D %2$s
+                    """
+                            .formatted(Node.binaries(), a.data(), a.home, options, a.port);
+            run(a, "/bin/sh", "-ec", script);
+            a.parameters.putAll(needed);
+            a.reopen();
+
+            a.mustRun(START);
+            a.mustRun(new PostgresAction.Promote(0));
+
+            assertThat(a.sql("SELECT count(*) FROM pg_replication_slots")).isEqualTo("12");
+            assertThat(a.sql("SELECT gid FROM pg_prepared_xacts")).isEqualTo("open");
+            assertThat(a.sql("SELECT pg_xact_commit_timestamp(xmin) FROM t")).isNotNull();
+        }
+    }
+
+    @Test
     void oneThatRunsGoesOn() throws Exception {
         try (Node node = new Node(base, "a")) {
             Path etc = packaged(node);
