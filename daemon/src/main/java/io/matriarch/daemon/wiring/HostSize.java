@@ -6,6 +6,7 @@ import io.matriarch.engine.config.value.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -15,22 +16,41 @@ import java.util.regex.Pattern;
 record HostSize(long memory, long walDisk) {
     private static final long MB = 1 << 20;
     private static final Pattern TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
+    private static final Pattern WAL_OPTION = Pattern.compile("--(?:wal|xlog)dir=([^\\x00]+)");
 
     /**
      * @param root of the file system that has {@code proc} and {@code sys}
+     * @param options those of initdb and pg_basebackup, which say where new WAL would go
      */
-    static HostSize measure(Path root, Path dataDir) throws IOException {
+    static HostSize measure(Path root, Path dataDir, List<String> options) throws IOException {
         Matcher total = TOTAL.matcher(Files.readString(root.resolve("proc/meminfo")));
         if (!total.find()) {
             throw new IOException("/proc/meminfo has no MemTotal");
         }
-        Path wal = dataDir.toAbsolutePath().resolve("pg_wal");
-        while (!Files.exists(wal)) {
-            wal = wal.getParent();
-        }
         return new HostSize(
                 Math.min(Long.parseLong(total.group(1)) << 10, cgroupLimit(root)),
-                wal.toFile().getTotalSpace());
+                walDisk(dataDir.resolve("pg_wal"), options));
+    }
+
+    /** Without data, the smallest disk that a bootstrap or a base backup may choose counts. */
+    private static long walDisk(Path wal, List<String> options) {
+        if (Files.exists(wal)) {
+            return diskSize(wal);
+        }
+        return options.stream()
+                .map(WAL_OPTION::matcher)
+                .filter(Matcher::matches)
+                .mapToLong(option -> diskSize(Path.of(option.group(1))))
+                .min()
+                .orElseGet(() -> diskSize(wal));
+    }
+
+    private static long diskSize(Path directory) {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        return existing.toFile().getTotalSpace();
     }
 
     /** The lowest memory limit of this process's control group and its parents, in v1 or v2. */
@@ -62,6 +82,20 @@ record HostSize(long memory, long walDisk) {
                 "effective_cache_size", size(memory / 4 * 3, 128),
                 "maintenance_work_mem", size(Math.min(memory / 16, 1024 * MB), 64),
                 "max_slot_wal_keep_size", size(Math.min(walDisk / 4, MB * MB), 1024));
+    }
+
+    /** The parameters that differ from those of another size, as {@code name = new (was old)}. */
+    List<String> changesSince(HostSize before) {
+        Map<String, Object> old = before.parameters();
+        return parameters().entrySet().stream()
+                .filter(it -> !it.getValue().equals(old.get(it.getKey())))
+                .map(
+                        it ->
+                                "%s = %s (was %s)"
+                                        .formatted(
+                                                it.getKey(), it.getValue(), old.get(it.getKey())))
+                .sorted()
+                .toList();
     }
 
     /** A multiple of the step, so that a small change of the memory causes no pending restart. */

@@ -19,6 +19,7 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,10 +72,12 @@ public final class LocalFile implements MemberOptions.Source {
         if (!Words.on(config.postgresqlSection().get("auto_tune"))) {
             return Optional.empty();
         }
+        PostgresConfig postgres = config.postgresql().orElseThrow();
+        List<String> options = new ArrayList<>(postgres.basebackupOptions());
+        config.bootstrap().ifPresent(bootstrap -> options.addAll(bootstrap.initdb()));
         try {
             return Optional.of(
-                    HostSize.measure(
-                            Path.of("/"), Path.of(config.postgresql().orElseThrow().dataDir())));
+                    HostSize.measure(Path.of("/"), Path.of(postgres.dataDir()), options));
         } catch (IOException e) {
             LOG.warn(
                     "could not measure this host, so postgresql.auto_tune has no effect: {}",
@@ -195,7 +198,7 @@ public final class LocalFile implements MemberOptions.Source {
             if (same(before, next)) {
                 LOG.info("No local configuration items changed.");
             }
-            hostSize = hostSize(next);
+            resize(hostSize(next));
             config = next;
             reloadError = Optional.empty();
         } catch (ConfigException e) {
@@ -205,6 +208,18 @@ public final class LocalFile implements MemberOptions.Source {
                     path.map(Path::toString).orElse("the environment"),
                     e.getMessage());
         }
+    }
+
+    private void resize(Optional<HostSize> next) {
+        List<String> changes =
+                hostSize.flatMap(before -> next.map(size -> size.changesSince(before)))
+                        .orElse(List.of());
+        if (!changes.isEmpty()) {
+            LOG.info(
+                    "postgresql.auto_tune has new defaults for this host: {}",
+                    String.join(", ", changes));
+        }
+        hostSize = next;
     }
 
     /** A daemon that looked elsewhere for its server would take it for gone. */

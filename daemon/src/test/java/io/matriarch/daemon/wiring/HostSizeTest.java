@@ -6,6 +6,7 @@ import io.matriarch.engine.config.dynamic.ConfigText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +35,27 @@ class HostSizeTest {
             Files.createDirectories(root.resolve(name).getParent());
             Files.writeString(root.resolve(name), files.get(name) + "\n");
         }
-        assertThat(HostSize.measure(root, root.resolve("not/yet")).parameters())
+        assertThat(HostSize.measure(root, root.resolve("not/yet"), List.of()).parameters())
                 .containsEntry("shared_buffers", buffers);
+    }
+
+    /** The file system at /proc has a size of zero. */
+    @Test
+    void theConfiguredWalDirectoryCountsUntilThereIsData(@TempDir Path data) throws IOException {
+        Path root = Path.of("/");
+        List<String> options = List.of("--waldir=" + data, "--xlogdir=/proc/not/yet");
+        assertThat(HostSize.measure(root, data, options).walDisk()).isZero();
+
+        Files.createDirectory(data.resolve("pg_wal"));
+        assertThat(HostSize.measure(root, data, options).walDisk()).isPositive();
+    }
+
+    @Test
+    void aChangeNamesTheParametersThatDiffer() {
+        assertThat(
+                        new HostSize(8L << 30, 6L << 30)
+                                .changesSince(new HostSize(8L << 30, 250L << 30)))
+                .containsExactly("max_slot_wal_keep_size = 1024MB (was 63488MB)");
     }
 
     @Test
