@@ -107,13 +107,14 @@ record LocalActions(PostgresWiring parts) implements ActionPort {
     public void apply(Settings settings, Optional<ClusterView> view) {
         parts.dcs.update(view, settings.pause());
         parts.guardian.configure(settings);
+        parts.configuration.accept(settings, view, parts.isBusy());
         parts.applier.apply(settings, view);
         parts.archive.check();
     }
 
     @Override
     public void reload() {
-        parts.applier.reload();
+        parts.configuration.requestReload();
     }
 
     @Override

@@ -85,7 +85,7 @@ record LocalObservation(PostgresWiring parts) implements ObservationPort {
 
     @Override
     public Optional<Map<String, Object>> appliedConfig() {
-        return parts.applier.applied();
+        return parts.configuration.applied();
     }
 
     @Override

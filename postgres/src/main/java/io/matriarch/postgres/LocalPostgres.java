@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The entry point of the module. PostgreSQL runs in a session of its own, and outlives the daemon.
@@ -79,15 +80,11 @@ public final class LocalPostgres {
 
     /** See {@link Diagnostics#diagnose}. */
     public void diagnose(List<Path> directories, Consumer<ServerDiagnostics> to) {
-        List<Fault> slots =
-                parts
-                        .slotExecutor
-                        .fault()
-                        .filter(any -> parts.lifecycle.role() == Role.PRIMARY)
-                        .stream()
-                        .toList();
+        Optional<Fault> slots =
+                parts.slotExecutor.fault().filter(any -> parts.lifecycle.role() == Role.PRIMARY);
+        List<Fault> faults = Stream.concat(slots.stream(), parts.applier.fault().stream()).toList();
         parts.diagnostics.diagnose(
-                parts.archive.gap(), directories, found -> to.accept(found.plus(slots)));
+                parts.archive.gap(), directories, found -> to.accept(found.plus(faults)));
     }
 
     /**

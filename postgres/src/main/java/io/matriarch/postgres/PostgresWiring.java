@@ -145,8 +145,7 @@ final class PostgresWiring {
     final Observations observations;
     final HealthProbes probes;
     final Diagnostics diagnostics;
-    final Reconnector reconnector;
-    final StandbyRepair repair;
+    final ServerConfiguration configuration;
     final Applier applier;
 
     PostgresWiring(
@@ -337,7 +336,7 @@ final class PostgresWiring {
                         lanes);
 
         // The work after each cycle
-        reconnector =
+        Reconnector reconnector =
                 new Reconnector(
                         installation,
                         tracker,
@@ -345,8 +344,28 @@ final class PostgresWiring {
                         lanes.applying(),
                         reloader::upstream,
                         () -> wakeLoop("the standby is streaming"));
-        repair = new StandbyRepair(installation);
-        applier = new Applier(this);
+        configuration =
+                new ServerConfiguration(
+                        installation,
+                        tracker,
+                        lifecycle,
+                        overrides,
+                        reloader,
+                        database,
+                        memberFiles.walFetch(),
+                        callbacks);
+        RoutineDuties duties =
+                new RoutineDuties(
+                        lifecycle,
+                        observations,
+                        heartbeat,
+                        configuration,
+                        files.reserve(),
+                        memberFiles.unfinished().external(),
+                        reconnector,
+                        new StandbyRepair(installation),
+                        slots);
+        applier = new Applier(duties.list(), lanes.applying(), this::isBusy);
     }
 
     void start() {

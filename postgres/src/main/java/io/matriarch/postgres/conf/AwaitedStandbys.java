@@ -7,7 +7,6 @@ import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -48,13 +47,19 @@ public final class AwaitedStandbys {
     /** Also a start finds the value in the file. Returns when the server has it, or after 2 s. */
     public void tell(StandbyNames names) {
         overrides.await(names);
+        // The failure may be that of another file, so the server is reloaded in any case.
+        reloader.write()
+                .failure()
+                .ifPresent(
+                        e ->
+                                log.error(
+                                        "could not write all configuration files for a change of {}: {}",
+                                        SETTING,
+                                        ErrorText.of(e)));
         try {
-            reloader.write();
             if (reloader.signal()) {
                 awaitAndStir(names);
             }
-        } catch (IOException e) {
-            log.error("could not write {}: {}", SETTING, ErrorText.of(e));
         } catch (SQLException e) {
             // What is in force is looked at in any case.
             log.debug("could not query {}: {}", SETTING, e.getMessage());

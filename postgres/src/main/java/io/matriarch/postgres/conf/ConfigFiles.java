@@ -40,19 +40,42 @@ public final class ConfigFiles {
      */
     private static final String SILENCE_OF_OTHER_SITE = "10s";
 
-    private static final Pattern AUTO_RECOVERY =
-            Pattern.compile(
-                    "(?im)^\\s*(" + String.join("|", RecoveryParameters.NAMES) + ")\\s*=.*\\n?");
+    private static final Pattern AUTO_RECOVERY = lines(String.join("|", RecoveryParameters.NAMES));
     private static final Pattern TRUST =
             Pattern.compile(
-                    "(?m)^\\s*host\\S*\\s+\\S+\\s+\\S+\\s+(?!127\\.|::1|localhost\\b|samehost\\b)\\S+.*"
+                    "(?dm)^\\s*host\\S*\\s+\\S+\\s+\\S+\\s+(?!127\\.|::1|localhost\\b|samehost\\b)\\S+.*"
                             + "\\strust\\b");
     private static final String HBA_SETTING = "hba_file";
-    private static final Pattern AUTO_NAMES =
-            Pattern.compile("(?im)^\\s*" + AwaitedStandbys.SETTING + "\\s*=.*\\n?");
+    private static final Pattern AUTO_NAMES = lines(AwaitedStandbys.SETTING);
+    private static final Pattern AUTO_SLOTS = lines(StandbySlotList.SETTING);
 
-    private static final Pattern AUTO_SLOTS =
-            Pattern.compile("(?im)^\\s*" + StandbySlotList.SETTING + "\\s*=.*\\n?");
+    /**
+     * The result of an attempt to write all files.
+     *
+     * @param changed whether a file has changed, even if another one could not be written
+     * @param failure the first one
+     */
+    public record Written(boolean changed, Optional<IOException> failure) {
+        /** Throws the failure, if there was one. */
+        public void check() throws IOException {
+            if (failure.isPresent()) {
+                throw failure.get();
+            }
+        }
+
+        private Written and(FileWrite write) {
+            try {
+                return new Written(write.run() || changed, failure);
+            } catch (IOException e) {
+                return new Written(changed, failure.or(() -> Optional.of(e)));
+            }
+        }
+    }
+
+    private interface FileWrite {
+        /** Returns whether the change needs a reload. */
+        boolean run() throws IOException;
+    }
 
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
@@ -60,6 +83,7 @@ public final class ConfigFiles {
     private final RecoveryParameters recoveryParameters;
     private final UsableParameters usable;
     private final AuthRules authRules;
+    private final ReservedSpace reserve;
 
     public ConfigFiles(
             Supplier<Installation> installation,
@@ -73,6 +97,16 @@ public final class ConfigFiles {
         this.recoveryParameters = new RecoveryParameters(installation, dcs, memberFiles);
         this.usable = new UsableParameters(installation);
         this.authRules = new AuthRules(installation, tracker);
+        this.reserve = new ReservedSpace(installation);
+    }
+
+    /** Matches the lines that set these parameters. */
+    private static Pattern lines(String names) {
+        return Pattern.compile("(?dim)^[ \\t]*(" + names + ")\\s*=.*\\n?");
+    }
+
+    public ReservedSpace reserve() {
+        return reserve;
     }
 
     private PostgresConfig config() {
@@ -144,23 +178,36 @@ public final class ConfigFiles {
                 role);
     }
 
-    /**
-     * Writes all files for a server in this role.
-     *
-     * @return whether a file has changed
-     */
-    public synchronized boolean write(Role role, Recovery recovery) throws IOException {
-        installation.get().files().createDirectory(Path.of(config().configDir()));
-        prepareBase();
+    /** Writes all files for a server in this role. */
+    public void write(Role role, Recovery recovery) throws IOException {
+        writeEach(role, recovery).check();
+    }
+
+    /** Like {@link #write}, and tells what has changed. A file that fails stops no other. */
+    synchronized Written writeEach(Role role, Recovery recovery) {
+        try {
+            installation.get().files().createDirectory(Path.of(config().configDir()));
+            prepareBase();
+        } catch (IOException e) {
+            // Until the user's files are saved, none may be replaced.
+            return new Written(false, Optional.of(e));
+        }
         Map<String, String> values = parameters(role);
+        return new Written(false, Optional.empty())
+                .and(() -> writeMain(role, recovery, values))
+                .and(this::cleanAutoConf)
+                .and(() -> !values.containsKey("hba_file") && writeHba(role))
+                .and(() -> !values.containsKey("ident_file") && writeIdent(role))
+                .and(() -> !values.containsKey("hosts_file") && writeHosts(role));
+    }
+
+    private boolean writeMain(Role role, Recovery recovery, Map<String, String> values)
+            throws IOException {
         Map<String, String> recoveryValues =
                 recovery.standby()
                         ? recoveryParameters.build(role, recovery.upstream())
                         : recovery.parameters();
-        boolean changed = installation.get().files().update(main(), render(values, recoveryValues));
-        changed |= writeLists(role, values);
-        cleanAutoConf();
-        return changed;
+        return reserve.update(main(), render(values, recoveryValues));
     }
 
     /** Creates or removes the signal files. */
@@ -288,26 +335,25 @@ public final class ConfigFiles {
         return text.toString();
     }
 
-    private boolean writeLists(Role role, Map<String, String> values) throws IOException {
+    private boolean writeHba(Role role) throws IOException {
         List<String> rules = config().pgHba(role);
+        return !rules.isEmpty() && authRules.write(AuthFile.HBA, rules);
+    }
+
+    private boolean writeIdent(Role role) throws IOException {
         List<String> names = config().pgIdent(role);
-        boolean changed = false;
-        if (!rules.isEmpty() && !values.containsKey("hba_file")) {
-            changed = authRules.write(AuthFile.HBA, rules);
-        }
-        if (!names.isEmpty() && !values.containsKey("ident_file")) {
-            changed |= authRules.write(AuthFile.IDENT, names);
-        }
-        if (!Files.exists(paths().ident()) && !values.containsKey("ident_file")) {
+        boolean changed = !names.isEmpty() && authRules.write(AuthFile.IDENT, names);
+        if (!Files.exists(paths().ident())) {
             installation.get().files().write(paths().ident(), "");
         }
-        List<String> certificates = config().pgHosts(role);
-        if (paths().hasHostsFile()
-                && !certificates.isEmpty()
-                && !values.containsKey("hosts_file")) {
-            changed |= installation.get().files().update(paths().hosts(), list(certificates));
-        }
         return changed;
+    }
+
+    private boolean writeHosts(Role role) throws IOException {
+        List<String> certificates = config().pgHosts(role);
+        return paths().hasHostsFile()
+                && !certificates.isEmpty()
+                && installation.get().files().update(paths().hosts(), list(certificates));
     }
 
     public static String list(List<String> lines) {
@@ -346,7 +392,7 @@ public final class ConfigFiles {
     }
 
     /** ALTER SYSTEM and base backups leave recovery settings there, which would win over ours. */
-    private void cleanAutoConf() throws IOException {
+    private boolean cleanAutoConf() throws IOException {
         Path auto = installation.get().dataPath().resolve("postgresql.auto.conf");
         Optional<String> text = ServerFiles.read(auto);
         if (text.isPresent()) {
@@ -355,11 +401,9 @@ public final class ConfigFiles {
                 kept = AUTO_SLOTS.matcher(kept).replaceAll("");
             }
             boolean ours = overrides.awaited().isPresent();
-            installation
-                    .get()
-                    .files()
-                    .update(auto, ours ? AUTO_NAMES.matcher(kept).replaceAll("") : kept);
+            reserve.update(auto, ours ? AUTO_NAMES.matcher(kept).replaceAll("") : kept);
         }
+        return false;
     }
 
     /** The primary_conninfo that the file holds; empty if none. */

@@ -44,6 +44,9 @@ public final class Reloader {
     private final ConfigFiles files;
     private final RecoveryParameters recoveryParameters;
 
+    /** The query for pending restarts has not worked since the last reload. */
+    private volatile boolean pendingUnknown;
+
     public Reloader(
             CurrentInstallation installation,
             PostmasterTracker tracker,
@@ -76,13 +79,28 @@ public final class Reloader {
             String before = value(connection, LOADED);
             boolean told = signal();
             awaitLoaded(connection, before);
-            installation.pendingRestart(pending(connection, lifecycle.role()));
+            readPendingRestart(connection);
             return told;
         } catch (SQLException e) {
             // A standby that is not open yet: it reads the files all the same.
-            log.info("could not check for parameters that need a restart: {}", e.getMessage());
+            log.debug("could not check for parameters that need a restart: {}", e.getMessage());
+            pendingUnknown = true;
             return signal();
         }
+    }
+
+    /** A new session has the state of the postmaster, which handles a reload before a login. */
+    public void readPendingRestartIfUnknown() throws SQLException {
+        if (pendingUnknown) {
+            try (Connection connection = Sql.monitor(installation.get().login())) {
+                readPendingRestart(connection);
+            }
+        }
+    }
+
+    private void readPendingRestart(Connection connection) throws SQLException {
+        installation.pendingRestart(pending(connection, lifecycle.role()));
+        pendingUnknown = false;
     }
 
     /**
@@ -106,14 +124,10 @@ public final class Reloader {
                         .isPresent();
     }
 
-    /**
-     * Writes the files of the running server.
-     *
-     * @return whether one has changed
-     */
-    public boolean write() throws IOException {
+    /** Writes the files of the running server. A file that fails stops no other. */
+    public ConfigFiles.Written write() {
         boolean standby = installation.get().directory().standbyConfigured();
-        return files.write(
+        return files.writeEach(
                 lifecycle.role(), standby ? Recovery.standbyOf(upstream()) : Recovery.NONE);
     }
 

@@ -3,7 +3,6 @@ package io.matriarch.postgres.replication;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.replication.StalledStandby;
 import io.matriarch.postgres.conf.StandbyMinimums;
-import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.Sockets;
 import io.matriarch.postgres.server.Installation;
@@ -39,40 +38,37 @@ public final class StandbyRepair {
             Settings settings,
             Optional<ServerProcess> receiver,
             boolean loggedIn,
-            boolean replayPaused) {
-        try {
-            Map<String, String> needed =
-                    replayPaused && !settings.pause() ? neededParameters() : Map.of();
-            Set<String> connections =
-                    receiver.filter(any -> !loggedIn).stream()
-                            .flatMap(process -> Sockets.established(process.pid()).stream())
-                            .map(Path::toString)
-                            .collect(Collectors.toSet());
-            Duration timeout = decision.loginTimeout(settings);
-            decision =
-                    decision.next(
-                            new StalledStandby.Facts(
-                                    System.nanoTime(),
-                                    settings,
-                                    loggedIn,
-                                    connections,
-                                    !needed.isEmpty()));
-            if (decision.repairs().contains(StalledStandby.Repair.TERMINATE_RECEIVER)) {
-                LOG.warn(
-                        "the WAL receiver has received no response to its login for {} s; restarting it",
-                        timeout.toSeconds());
-                installation.get().commands().signal("TERM", receiver.orElseThrow().pid());
-            }
-            if (decision.repairs().contains(StalledStandby.Repair.RESUME_REPLAY)) {
-                LOG.warn(
-                        "WAL replay is paused because these parameters are lower than on the primary; restarting with {}",
-                        needed.entrySet().stream()
-                                .map(each -> each.getKey() + " = " + each.getValue())
-                                .collect(Collectors.joining(", ")));
-                query("SELECT pg_catalog.pg_wal_replay_resume()");
-            }
-        } catch (SQLException | ProcFs.Unreadable e) {
-            LOG.warn("could not check or repair a stalled standby: {}", e.getMessage());
+            boolean replayPaused)
+            throws SQLException {
+        Map<String, String> needed =
+                replayPaused && !settings.pause() ? neededParameters() : Map.of();
+        Set<String> connections =
+                receiver.filter(any -> !loggedIn).stream()
+                        .flatMap(process -> Sockets.established(process.pid()).stream())
+                        .map(Path::toString)
+                        .collect(Collectors.toSet());
+        Duration timeout = decision.loginTimeout(settings);
+        decision =
+                decision.next(
+                        new StalledStandby.Facts(
+                                System.nanoTime(),
+                                settings,
+                                loggedIn,
+                                connections,
+                                !needed.isEmpty()));
+        if (decision.repairs().contains(StalledStandby.Repair.TERMINATE_RECEIVER)) {
+            LOG.warn(
+                    "the WAL receiver has received no response to its login for {} s; restarting it",
+                    timeout.toSeconds());
+            installation.get().commands().signal("TERM", receiver.orElseThrow().pid());
+        }
+        if (decision.repairs().contains(StalledStandby.Repair.RESUME_REPLAY)) {
+            LOG.warn(
+                    "WAL replay is paused because these parameters are lower than on the primary; restarting with {}",
+                    needed.entrySet().stream()
+                            .map(each -> each.getKey() + " = " + each.getValue())
+                            .collect(Collectors.joining(", ")));
+            query("SELECT pg_catalog.pg_wal_replay_resume()");
         }
     }
 

@@ -28,19 +28,12 @@ public final class DynamicCache {
         }
     }
 
-    /** False if it must be tried again. */
-    public static boolean write(Installation installation, Map<String, Object> document) {
+    /** Does nothing to an empty data directory. */
+    public static void write(Installation installation, Map<String, Object> document)
+            throws IOException {
         Path directory = installation.dataPath();
-        try {
-            if (Files.exists(directory.resolve("PG_VERSION"))) {
-                installation.files().update(directory.resolve(NAME), Json.compact(document));
-            }
-            return true;
-        } catch (IOException e) {
-            log.warn(
-                    "could not cache the dynamic configuration in the data directory: {}",
-                    ErrorText.of(e));
-            return false;
+        if (Files.exists(directory.resolve("PG_VERSION"))) {
+            installation.files().update(directory.resolve(NAME), Json.compact(document));
         }
     }
 }

@@ -10,7 +10,6 @@ import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -62,17 +61,16 @@ public final class Headway {
             return;
         }
         overrides.holdWrites(true);
-        try {
-            reloader.write();
-            // Nobody waits: the postmaster passes this on before the request to promote.
-            reloader.signal();
-        } catch (IOException e) {
-            overrides.holdWrites(false);
-            log.warn(
-                    "could not delay writes after the promotion: {}; a logical replication consumer"
-                            + " that is ahead of this member may miss the first changes",
-                    ErrorText.of(e));
-        }
+        reloader.write()
+                .failure()
+                .ifPresent(
+                        e ->
+                                log.warn(
+                                        "could not write all configuration files before the promotion: {}; a logical replication consumer"
+                                                + " that is ahead of this member may miss the first changes",
+                                        ErrorText.of(e)));
+        // Nobody waits: the postmaster passes this on before the request to promote.
+        reloader.signal();
     }
 
     /** After the promotion. Returns when clients may write, or when it is cancelled. */
@@ -121,18 +119,18 @@ public final class Headway {
 
     private void release(Cancellation cancellation) {
         overrides.holdWrites(false);
-        try {
-            reloader.write();
-            while (!reloader.signal() && tracker.postmaster().isPresent()) {
-                if (!cancellation.tick()) {
-                    return;
-                }
+        reloader.write()
+                .failure()
+                .ifPresent(
+                        e ->
+                                log.error(
+                                        "could not write all configuration files after the promotion: {}; the server may stay read-only"
+                                                + " until a retry succeeds",
+                                        ErrorText.of(e)));
+        while (!reloader.signal() && tracker.postmaster().isPresent()) {
+            if (!cancellation.tick()) {
+                return;
             }
-        } catch (IOException e) {
-            log.error(
-                    "could not write the PostgreSQL configuration: {}; the server stays read-only"
-                            + " until a retry succeeds",
-                    ErrorText.of(e));
         }
     }
 }

@@ -13,6 +13,7 @@ import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.spi.ErrorText;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,10 +29,6 @@ import org.slf4j.LoggerFactory;
 /** Collects the facts for the {@link SlotPlanner}, and passes its plan on. For one thread. */
 public final class SlotMaintenance {
     private static final Logger log = LoggerFactory.getLogger(SlotMaintenance.class);
-    private static final SlotTroubles.Subject ALL =
-            new SlotTroubles.Subject(
-                    "could not maintain replication slots",
-                    "replication slot maintenance has recovered");
     private static final SlotTroubles.Subject NAMES =
             new SlotTroubles.Subject(
                     "cannot give each member its own replication slot",
@@ -65,10 +62,8 @@ public final class SlotMaintenance {
         this.fetcher = fetcher;
     }
 
-    /**
-     * Failures are logged, and the next call tries again. See {@link SlotFacts} for the timeline.
-     */
-    public void run(Settings settings, ClusterView view, int primaryTimeline) {
+    /** See {@link SlotFacts} for the timeline. */
+    public void run(Settings settings, ClusterView view, int primaryTimeline) throws SQLException {
         warnOfSharedNames(view);
         Optional<ServerProcess> running = tracker.postmaster();
         if (!running.equals(server)) {
@@ -99,13 +94,12 @@ public final class SlotMaintenance {
             memory = plan.memory();
             fetcher.run(plan.copies(), facts, server);
             new StandbySlotList(installation, tracker, overrides).createMissing(sql);
-            troubles.over(ALL);
             if (Sql.usesWalSender(sql)) {
                 close();
             }
         } catch (SQLException e) {
-            troubles.failed(ALL, e);
             close();
+            throw new SQLException(SqlErrors.text(e) + "; " + SlotTroubles.advice(e), e);
         }
     }
 

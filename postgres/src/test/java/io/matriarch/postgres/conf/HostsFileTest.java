@@ -37,8 +37,8 @@ class HostsFileTest {
             files.write(Role.PRIMARY, Recovery.NONE);
             assertThat(files.written("hosts_file")).contains(hosts.toString());
             assertThat(hosts).content().endsWith("\nrw rw.crt rw.key\n");
-            assertThat(files.write(Role.PRIMARY, Recovery.NONE)).isFalse();
-            assertThat(files.write(Role.REPLICA, Recovery.NONE)).isTrue();
+            assertThat(files.writeEach(Role.PRIMARY, Recovery.NONE).changed()).isFalse();
+            assertThat(files.writeEach(Role.REPLICA, Recovery.NONE).changed()).isTrue();
 
             files.paths().saveBackups();
             Files.delete(hosts);

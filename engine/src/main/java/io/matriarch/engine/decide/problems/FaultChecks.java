@@ -54,6 +54,7 @@ final class FaultChecks {
             case MISSING_SLOT -> missingSlot();
             case SERVER_FILE -> serverFile();
             case MEMBER_FILE -> memberFile();
+            case FAILING_DUTY -> failingDuty();
             case SOME_POOLERS -> poolers();
             case ALL_POOLERS -> poolers().critical();
         };
@@ -206,6 +207,15 @@ final class FaultChecks {
                         "the daemon of %s could not reload its configuration, and keeps the old one"
                                 .formatted(name))
                 .withRemedy("the daemon's log has the whole error; " + correctAndReload());
+    }
+
+    private Finding failingDuty() {
+        return Finding.of(
+                        ProblemCode.DUTY_FAILING,
+                        "routine work of the daemon on %s keeps failing".formatted(name))
+                .withRemedy(
+                        "fix the cause on %s; the daemon tries again in each HA loop cycle, so it needs no reload or restart"
+                                .formatted(name));
     }
 
     private String correctAndReload() {

@@ -598,6 +598,7 @@ class ProblemChecksTest {
                         "warning postgres_config_invalid",
                         "before any restart"),
                 fault(Fault.Kind.MEMBER_FILE, "warning member_config_invalid", "reload demo a"),
+                fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
                 fault(Fault.Kind.SOME_POOLERS, "warning pooler_failing", "pgbouncer.ini"),
                 fault(Fault.Kind.ALL_POOLERS, "critical pooler_failing", "pgbouncer.ini"));
     }

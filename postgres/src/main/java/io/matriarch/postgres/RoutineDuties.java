@@ -1,0 +1,112 @@
+package io.matriarch.postgres;
+
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.postgres.conf.ReservedSpace;
+import io.matriarch.postgres.monitor.Heartbeat;
+import io.matriarch.postgres.monitor.Observations;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.replication.Reconnector;
+import io.matriarch.postgres.replication.StandbyRepair;
+import io.matriarch.postgres.server.ExternalDirectories;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.slots.SlotMaintenance;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists the work after each cycle of the HA loop. */
+record RoutineDuties(
+        LifecycleView lifecycle,
+        Observations observations,
+        Heartbeat heartbeat,
+        ServerConfiguration configuration,
+        ReservedSpace reserve,
+        ExternalDirectories directories,
+        Reconnector reconnector,
+        StandbyRepair repair,
+        SlotMaintenance slots) {
+
+    /** In the order in which they run. */
+    List<Duty> list() {
+        return List.of(
+                new Duty(
+                        "the preparation of the configuration",
+                        "prepare the configuration",
+                        () -> true,
+                        configuration::prepare),
+                new Duty(
+                        "the reload of a server that rejects the daemon",
+                        "write the configuration files",
+                        () -> configuration.isWritable() && !isRunning(),
+                        cycle -> configuration.reloadWithoutSql()),
+                whileRunning(
+                        "the change of the daemon's database",
+                        "change the daemon's database",
+                        cycle -> configuration.followDatabase()),
+                whileRunning(
+                        "the check of WAL and tablespace directories",
+                        "check the WAL and tablespace directories",
+                        cycle -> directories.claim()),
+                whileRunning(
+                        "the cache of the dynamic configuration",
+                        "cache the dynamic configuration",
+                        configuration::cache),
+                whileRunning(
+                        "the check of the standby's connection",
+                        "check whether the standby is streaming",
+                        cycle -> cycle.view().ifPresent(reconnector::see)),
+                whileRunning(
+                        "the update of the configuration files",
+                        "write the configuration files",
+                        configuration::writeAndReload),
+                whileRunning(
+                        "the check for pending restarts",
+                        "check for parameters that need a restart",
+                        cycle -> configuration.readPendingRestart()),
+                whileRunning(
+                        "the repair of a stalled standby",
+                        "check or repair a stalled standby",
+                        this::repairStandby),
+                whileRunning(
+                        "replication slot maintenance",
+                        "maintain replication slots",
+                        this::maintainSlots),
+                whileRunning(
+                        "the reservation of disk space",
+                        "reserve disk space for postgresql.conf",
+                        cycle -> reserve.fill()));
+    }
+
+    private Duty whileRunning(String name, String task, Duty.Work work) {
+        return new Duty(name, task, () -> configuration.isWritable() && isRunning(), work);
+    }
+
+    private boolean isRunning() {
+        return lifecycle.state() == MemberState.RUNNING;
+    }
+
+    private Optional<PostgresStatus> status() {
+        return observations.last().flatMap(LocalState::status);
+    }
+
+    private void repairStandby(Duty.Cycle cycle) throws SQLException {
+        Optional<PostgresStatus> status = status();
+        if (status.isPresent()) {
+            repair.run(
+                    cycle.settings(),
+                    reconnector.receiver().filter(ServerProcess::alive),
+                    heartbeat.activity().filter(it -> it.walReceiver() != 0).isPresent(),
+                    status.get().replayPaused());
+        }
+    }
+
+    private void maintainSlots(Duty.Cycle cycle) throws SQLException {
+        if (cycle.view().isPresent()) {
+            int timeline =
+                    status().filter(it -> !it.inRecovery()).map(PostgresStatus::timeline).orElse(0);
+            slots.run(cycle.settings(), cycle.view().get(), timeline);
+        }
+    }
+}

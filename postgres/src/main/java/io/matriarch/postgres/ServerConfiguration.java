@@ -1,0 +1,218 @@
+package io.matriarch.postgres;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Callbacks;
+import io.matriarch.postgres.server.CurrentInstallation;
+import io.matriarch.postgres.server.DynamicCache;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.OwnDatabase;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.WalFetchState;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the configuration to the running server. Any thread may call {@link #accept}, {@link
+ * #requestReload} and {@link #applied}. The other methods are {@link RoutineDuties}.
+ */
+final class ServerConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerConfiguration.class);
+
+    /** What the configuration files of a running server depend on. */
+    private record FileInputs(
+            PostgresConfig config,
+            Optional<ServerProcess> server,
+            Role role,
+            Optional<StandbyNames> awaited,
+            boolean failoverSlots,
+            Optional<List<String>> slotList,
+            boolean capturesArchiver) {}
+
+    private final CurrentInstallation installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
+    private final ParameterOverrides overrides;
+    private final Reloader reloader;
+    private final OwnDatabase database;
+    private final WalFetchState walFetch;
+    private final Callbacks callbacks;
+    private final AtomicBoolean reloadDue = new AtomicBoolean();
+
+    /** A server whose pending restarts are unknown until its next reload. */
+    private Optional<ServerProcess> unreloaded;
+
+    private boolean writable;
+    private Optional<FileInputs> loaded = Optional.empty();
+    private Map<String, Object> cached = Map.of();
+    private volatile Map<String, Object> merged = Map.of();
+    private volatile Optional<Map<String, Object>> applied = Optional.empty();
+
+    ServerConfiguration(
+            CurrentInstallation installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            ParameterOverrides overrides,
+            Reloader reloader,
+            OwnDatabase database,
+            WalFetchState walFetch,
+            Callbacks callbacks) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.overrides = overrides;
+        this.reloader = reloader;
+        this.database = database;
+        this.walFetch = walFetch;
+        this.callbacks = callbacks;
+        this.unreloaded = tracker.postmaster();
+    }
+
+    /** Takes the settings of a cycle at once, so that the next action already has them. */
+    void accept(Settings settings, Optional<ClusterView> view, boolean actionRuns) {
+        boolean guarded = view.filter(seen -> !seen.sync().isEmpty()).isPresent();
+        boolean standby =
+                lifecycle.role() == Role.REPLICA || lifecycle.role() == Role.STANDBY_LEADER;
+        overrides.failoverSlots().configure(settings);
+        overrides.synchronousMode(settings.synchronousMode() != SynchronousMode.OFF);
+        if (settings.synchronousMode() == SynchronousMode.OFF && view.isPresent() && !guarded) {
+            overrides.awaitAsConfigured();
+        } else if (standby && !actionRuns) {
+            overrides.awaitAsStandby(settings.synchronous());
+        }
+        // After a reload the member's own file may differ.
+        if (!actionRuns && (reloadDue.get() || !settings.document().equals(merged))) {
+            merge(settings.document());
+        }
+    }
+
+    /** The next cycle reloads the server, even if no file has changed. */
+    void requestReload() {
+        reloadDue.set(true);
+    }
+
+    /** The dynamic configuration that the server has loaded; empty while a reload is due. */
+    Optional<Map<String, Object>> applied() {
+        return reloadDue.get() ? Optional.empty() : applied;
+    }
+
+    /** Merges the configuration, and finds out whether it may be written. */
+    void prepare(Duty.Cycle cycle) throws IOException {
+        merge(cycle.settings().document());
+        writable = tracker.postmaster().isPresent() && reloader.mayWrite(cycle.view());
+    }
+
+    /** Whether a server of this cluster is up, as far as {@link #prepare} last knew. */
+    boolean isWritable() {
+        return writable;
+    }
+
+    private void merge(Map<String, Object> document) {
+        try {
+            installation.configure(installation.get().setup().effective().apply(document));
+            merged = document;
+        } catch (ConfigException e) {
+            LOG.error(
+                    "the new configuration is invalid, so the previous one stays in effect: {}",
+                    e.getMessage());
+        }
+    }
+
+    /**
+     * For a server that accepts connections, but has never answered this daemon. Its configuration
+     * may be what locks the daemon out.
+     */
+    void reloadWithoutSql() throws IOException {
+        if (!reloader.isOwnServerReady()) {
+            return;
+        }
+        boolean requested = reloadDue.getAndSet(false);
+        ConfigFiles.Written written = reloader.write();
+        if (written.changed() || requested) {
+            LOG.info("Reloading PostgreSQL configuration.");
+            unreloaded = tracker.postmaster();
+            loaded = Optional.empty();
+            if (reloader.signal()) {
+                callbacks.call(Callbacks.Event.ON_RELOAD, lifecycle.role());
+            }
+        }
+        written.check();
+    }
+
+    void followDatabase() {
+        if (reloadDue.get()) {
+            database.tryAgain();
+        }
+        database.follow();
+    }
+
+    void cache(Duty.Cycle cycle) throws IOException {
+        Map<String, Object> document = cycle.settings().document();
+        if (!document.equals(cached)) {
+            DynamicCache.write(installation.get(), document);
+            cached = document;
+        }
+    }
+
+    /** Writes the files once for each configuration, server and role, or until that has worked. */
+    void writeAndReload(Duty.Cycle cycle) throws IOException {
+        if (reloadDue.get()) {
+            applied = Optional.empty();
+        }
+        boolean forced = reloadDue.getAndSet(false) | overrides.failoverSlots().takeMismatch();
+        // If the source of fetched WAL has become the leader, no action restores the slot.
+        boolean fetchEnded = hasOtherLeader(cycle.view()) && walFetch.end();
+        FileInputs inputs = fileInputs();
+        if (forced || fetchEnded || !loaded.equals(Optional.of(inputs))) {
+            loaded = Optional.empty();
+            ConfigFiles.Written written = reloader.write();
+            boolean changed = written.changed() || forced;
+            boolean reloaded = (changed || inputs.server().equals(unreloaded)) && reloader.reload();
+            unreloaded = Optional.empty();
+            if (reloaded && changed) {
+                callbacks.call(Callbacks.Event.ON_RELOAD, lifecycle.role());
+            }
+            written.check();
+            loaded = Optional.of(inputs);
+        }
+        if (cycle.settings().document().equals(merged)) {
+            applied = Optional.of(cycle.settings().document());
+        }
+    }
+
+    void readPendingRestart() throws SQLException {
+        reloader.readPendingRestartIfUnknown();
+    }
+
+    private boolean hasOtherLeader(Optional<ClusterView> view) {
+        return view.flatMap(ClusterView::leader)
+                .filter(leader -> !leader.equals(installation.get().memberName()))
+                .isPresent();
+    }
+
+    private FileInputs fileInputs() {
+        return new FileInputs(
+                installation.get().configured(),
+                tracker.postmaster(),
+                lifecycle.role(),
+                overrides.awaited(),
+                overrides.failoverSlots().isOn(),
+                overrides.failoverSlots().list(),
+                overrides.archiverOutput().isCapturing());
+    }
+}
