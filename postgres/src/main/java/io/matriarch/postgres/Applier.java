@@ -43,9 +43,7 @@ final class Applier {
     }
 
     private void run() {
-        if (actionRuns.getAsBoolean()) {
-            duties.forEach(Duty::skip);
-        } else {
+        if (!actionRuns.getAsBoolean()) {
             waiting.getAndSet(Optional.empty())
                     .ifPresent(cycle -> duties.forEach(duty -> duty.run(cycle)));
         }

@@ -5,9 +5,10 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,7 @@ final class Duty {
 
     private final String name;
     private final String task;
-    private final BooleanSupplier applies;
+    private final Predicate<Cycle> applies;
     private final Work work;
     private volatile Optional<String> failure = Optional.empty();
 
@@ -40,7 +41,7 @@ final class Duty {
      * @param name precedes "has recovered"
      * @param task follows "could not"
      */
-    Duty(String name, String task, BooleanSupplier applies, Work work) {
+    Duty(String name, String task, Predicate<Cycle> applies, Work work) {
         this.name = name;
         this.task = task;
         this.applies = applies;
@@ -50,23 +51,18 @@ final class Duty {
     /** Throws no exception. */
     void run(Cycle cycle) {
         try {
-            if (applies.getAsBoolean()) {
+            if (applies.test(cycle)) {
                 work.run(cycle);
                 failure.ifPresent(any -> LOG.info("{} has recovered", name));
             }
-            skip();
-        } catch (IOException e) {
+            failure = Optional.empty();
+        } catch (IOException | UncheckedIOException e) {
             failed(ErrorText.of(e), null);
         } catch (SQLException e) {
             failed(SqlErrors.text(e), null);
         } catch (RuntimeException e) {
             failed(ErrorText.of(e), e);
         }
-    }
-
-    /** Forgets a failure. */
-    void skip() {
-        failure = Optional.empty();
     }
 
     /** Why the last attempt has failed, as a sentence. */

@@ -34,12 +34,14 @@ record RoutineDuties(
                 new Duty(
                         "the preparation of the configuration",
                         "prepare the configuration",
-                        () -> true,
+                        cycle -> true,
                         configuration::prepare),
                 new Duty(
-                        "the reload of a server that rejects the daemon",
+                        "the update of the configuration files",
                         "write the configuration files",
-                        () -> configuration.isWritable() && !isRunning(),
+                        cycle ->
+                                configuration.isWritable()
+                                        && lifecycle.state() != MemberState.RUNNING,
                         cycle -> configuration.reloadWithoutSql()),
                 whileRunning(
                         "the change of the daemon's database",
@@ -65,13 +67,15 @@ record RoutineDuties(
                         "the check for pending restarts",
                         "check for parameters that need a restart",
                         cycle -> configuration.readPendingRestart()),
-                whileRunning(
+                new Duty(
                         "the repair of a stalled standby",
                         "check or repair a stalled standby",
+                        cycle -> isRunning() && status().isPresent(),
                         this::repairStandby),
-                whileRunning(
+                new Duty(
                         "replication slot maintenance",
                         "maintain replication slots",
+                        cycle -> isRunning() && cycle.view().isPresent(),
                         this::maintainSlots),
                 whileRunning(
                         "the reservation of disk space",
@@ -80,11 +84,11 @@ record RoutineDuties(
     }
 
     private Duty whileRunning(String name, String task, Duty.Work work) {
-        return new Duty(name, task, () -> configuration.isWritable() && isRunning(), work);
+        return new Duty(name, task, cycle -> isRunning(), work);
     }
 
     private boolean isRunning() {
-        return lifecycle.state() == MemberState.RUNNING;
+        return configuration.isWritable() && lifecycle.state() == MemberState.RUNNING;
     }
 
     private Optional<PostgresStatus> status() {
@@ -92,21 +96,16 @@ record RoutineDuties(
     }
 
     private void repairStandby(Duty.Cycle cycle) throws SQLException {
-        Optional<PostgresStatus> status = status();
-        if (status.isPresent()) {
-            repair.run(
-                    cycle.settings(),
-                    reconnector.receiver().filter(ServerProcess::alive),
-                    heartbeat.activity().filter(it -> it.walReceiver() != 0).isPresent(),
-                    status.get().replayPaused());
-        }
+        repair.run(
+                cycle.settings(),
+                reconnector.receiver().filter(ServerProcess::alive),
+                heartbeat.activity().filter(it -> it.walReceiver() != 0).isPresent(),
+                status().filter(PostgresStatus::replayPaused).isPresent());
     }
 
     private void maintainSlots(Duty.Cycle cycle) throws SQLException {
-        if (cycle.view().isPresent()) {
-            int timeline =
-                    status().filter(it -> !it.inRecovery()).map(PostgresStatus::timeline).orElse(0);
-            slots.run(cycle.settings(), cycle.view().get(), timeline);
-        }
+        int timeline =
+                status().filter(it -> !it.inRecovery()).map(PostgresStatus::timeline).orElse(0);
+        slots.run(cycle.settings(), cycle.view().orElseThrow(), timeline);
     }
 }

@@ -58,6 +58,7 @@ final class ServerConfiguration {
     private Optional<ServerProcess> unreloaded;
 
     private boolean writable;
+    private boolean writeFailed;
     private Optional<FileInputs> loaded = Optional.empty();
     private Map<String, Object> cached = Map.of();
     private volatile Map<String, Object> merged = Map.of();
@@ -147,7 +148,7 @@ final class ServerConfiguration {
             LOG.info("Reloading PostgreSQL configuration.");
             unreloaded = tracker.postmaster();
             loaded = Optional.empty();
-            if (reloader.signal()) {
+            if (reloader.signal() && (written.changed() || written.failure().isEmpty())) {
                 callbacks.call(Callbacks.Event.ON_RELOAD, lifecycle.role());
             }
         }
@@ -181,9 +182,13 @@ final class ServerConfiguration {
         if (forced || fetchEnded || !loaded.equals(Optional.of(inputs))) {
             loaded = Optional.empty();
             ConfigFiles.Written written = reloader.write();
-            boolean changed = written.changed() || forced;
-            boolean reloaded = (changed || inputs.server().equals(unreloaded)) && reloader.reload();
+            boolean complete = written.failure().isEmpty();
+            // A retry may only have cleaned postgresql.auto.conf, which counts as no change.
+            boolean changed = written.changed() || complete && (forced || writeFailed);
+            boolean reloaded =
+                    (changed || forced || inputs.server().equals(unreloaded)) && reloader.reload();
             unreloaded = Optional.empty();
+            writeFailed = !complete;
             if (reloaded && changed) {
                 callbacks.call(Callbacks.Event.ON_RELOAD, lifecycle.role());
             }

@@ -76,7 +76,6 @@ final class AuthRules {
         Optional<String> problem = problem(file, content, repeated);
         if (problem.isEmpty()) {
             rejected.remove(file);
-            accepted.put(file, content);
             return true;
         }
         rejected.put(file, new Rejection(content, System.nanoTime()));
@@ -109,7 +108,11 @@ final class AuthRules {
      */
     private Optional<String> problem(AuthFile file, String content, boolean rejectedBefore) {
         try {
-            return check.firstError(file, content).map(error -> describe(file, error));
+            Optional<AuthFileCheck.SyntaxError> error = check.firstError(file, content);
+            if (error.isEmpty()) {
+                accepted.put(file, content);
+            }
+            return error.map(it -> describe(file, it));
         } catch (IOException e) {
             log.warn("could not validate {}: {}", file.setting(), ErrorText.of(e));
             return rejectedBefore ? Optional.of(file.setting() + " is invalid") : Optional.empty();

@@ -44,7 +44,9 @@ public final class AwaitedStandbys {
         this.reloader = reloader;
     }
 
-    /** Also a start finds the value in the file. Returns when the server has it, or after 2 s. */
+    /**
+     * Writes the value, also for the next start. Waits up to 2 s after its login for the reload.
+     */
     public void tell(StandbyNames names) {
         overrides.await(names);
         // The failure may be that of another file, so the server is reloaded in any case.

@@ -193,9 +193,10 @@ public final class ConfigFiles {
             return new Written(false, Optional.of(e));
         }
         Map<String, String> values = parameters(role);
-        return new Written(false, Optional.empty())
-                .and(() -> writeMain(role, recovery, values))
-                .and(this::cleanAutoConf)
+        Written main =
+                new Written(false, Optional.empty()).and(() -> writeMain(role, recovery, values));
+        // The settings that are removed there must have their replacement in the main file.
+        return (main.failure().isEmpty() ? main.and(this::cleanAutoConf) : main)
                 .and(() -> !values.containsKey("hba_file") && writeHba(role))
                 .and(() -> !values.containsKey("ident_file") && writeIdent(role))
                 .and(() -> !values.containsKey("hosts_file") && writeHosts(role));

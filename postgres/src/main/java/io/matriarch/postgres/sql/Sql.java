@@ -39,9 +39,9 @@ public final class Sql {
     private Sql() {}
 
     /**
-     * These keys, for background work that is repeated until it succeeds. On a host that is short
-     * of CPU time, a login can take more than the usual 3 s. The driver goes on with a login that
-     * has timed out, so another one would only add to the load.
+     * Returns the keys with a login timeout of 15 s, for background work that is repeated until it
+     * succeeds. On a host that is short of CPU time, a login can take more than the usual 3 s. The
+     * driver goes on with a login that has timed out, so another one would only add to the load.
      */
     public static Map<String, String> withLongLoginTimeout(Map<String, String> keys) {
         Map<String, String> all = new HashMap<>(keys);

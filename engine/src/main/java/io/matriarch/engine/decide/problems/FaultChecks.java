@@ -212,7 +212,7 @@ final class FaultChecks {
     private Finding failingDuty() {
         return Finding.of(
                         ProblemCode.DUTY_FAILING,
-                        "routine work of the daemon on %s keeps failing".formatted(name))
+                        "a routine task of the daemon on %s keeps failing".formatted(name))
                 .withRemedy(
                         "fix the cause on %s; the daemon tries again in each HA loop cycle, so it needs no reload or restart"
                                 .formatted(name));

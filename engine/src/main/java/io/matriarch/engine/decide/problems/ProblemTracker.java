@@ -82,7 +82,8 @@ public final class ProblemTracker {
                 findings.stream().filter(ProblemTracker::isCause).map(Finding::member).toList();
         findings.removeIf(
                 finding ->
-                        finding.code() == ProblemCode.POSTGRES_DOWN
+                        (finding.code() == ProblemCode.POSTGRES_DOWN
+                                        || finding.code() == ProblemCode.DUTY_FAILING)
                                 && explained.contains(finding.member()));
     }
 
