@@ -38,6 +38,8 @@ public record RunningServer(
     /** A "#" between double quotes begins no comment. */
     private static final String BEFORE_COMMENT = "(?s)^((?:[^\"#]++|\"[^\"]*+\")*+)#.*";
 
+    private static final String INVALID_ENCODING = "22021|22P05";
+
     private static final String SETTINGS =
             "SELECT name, current_setting(name) FROM pg_settings WHERE name IN ('data_directory',"
                     + " 'port', 'listen_addresses', 'cluster_name', 'unix_socket_directories')"
@@ -100,12 +102,20 @@ public record RunningServer(
         return PostgresFeature.HOSTS_FILE.isIn(major) ? lines(statement, "hosts_file") : List.of();
     }
 
-    /** No lines if the file is missing. The server would refuse to read other encodings as text. */
+    /** The server decodes the file if that is valid in the encoding of the database. */
     private static List<String> lines(Statement statement, String setting) throws SQLException {
-        String query =
-                "SELECT encode(pg_read_binary_file(f, 0, (pg_stat_file(f, true)).size, true), 'hex') FROM current_setting('%s') f";
-        String hex = text(statement, query.formatted(setting));
-        return rules(setting, LosslessText.decode(HexFormat.of().parseHex(hex)));
+        String file = "current_setting('" + setting + "')";
+        // Only pg_hosts.conf is optional.
+        String missingOk = setting.equals("hosts_file") ? ", true" : "";
+        try {
+            return rules(setting, text(statement, "SELECT pg_read_file(" + file + missingOk + ")"));
+        } catch (SQLException e) {
+            if (!String.valueOf(e.getSQLState()).matches(INVALID_ENCODING)) {
+                throw e;
+            }
+            String hex = text(statement, "SELECT encode(pg_read_binary_file(" + file + "), 'hex')");
+            return rules(setting, LosslessText.decode(HexFormat.of().parseHex(hex)));
+        }
     }
 
     /** A YAML file holds only Unicode, so a comment in another encoding is left out. */
