@@ -13,7 +13,6 @@ import io.matriarch.daemon.wiring.WitnessProcess;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.config.DnsCache;
 import io.matriarch.engine.config.PlugIns;
-import io.matriarch.engine.config.dynamic.PostgresSettings;
 import io.matriarch.engine.config.load.ConfigCheck;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.config.value.ConfigException;
@@ -149,7 +148,7 @@ public final class Main implements Callable<Integer> {
             providers = DcsProviders.find(home());
             local = configuration(given, providers.plugIns());
             providers.keepOnly(local.config().dcs().name());
-            dataDirectory = Path.of(PostgresSettings.effective(local.config(), Map.of()).dataDir());
+            dataDirectory = local.dataDirectory();
         } catch (RuntimeException | Error e) {
             guardWithoutConfiguration(given.file);
             throw e;

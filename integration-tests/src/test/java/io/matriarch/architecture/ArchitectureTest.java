@@ -102,6 +102,7 @@ class ArchitectureTest {
                     Map.entry(
                             "one class has the server's state and role",
                             Set.of("postgres.monitor.Observer")),
+                    Map.entry("nothing holds the wiring", Set.of("postgres.PostgresWiring")),
                     Map.entry("observing changes nothing", Set.of("postgres.monitor.Observer")),
                     Map.entry(
                             "one package runs the archive's commands",

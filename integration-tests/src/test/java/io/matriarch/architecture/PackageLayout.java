@@ -25,7 +25,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "postgres",
                             "os sql wal server conf slots lifecycle archive rewind replication clone bootstrap"
                                     + " monitor diagnostics pooler procedure upgrade restore .",
-                            "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer StartupGuard Poolers LocalProcedures ProcedureCluster MemberUpgrade UpgradeCluster MemberRestore RestoreCluster"),
+                            "LocalPostgres LocalPostgresSetup DynamicCache InstalledVersion DirectoryLock RunningServer StartupGuard Poolers LocalProcedures ProcedureCluster MemberUpgrade UpgradeCluster MemberRestore RestoreCluster"),
                     of(
                             "cli",
                             "terminal client view generate option flow maintenance upgrade restore apply command .",
@@ -47,7 +47,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "declared value . guc schema dynamic load",
                             """
                             BootstrapConfig ConfigChange ConfigCheck ConfigException ConfigLoader
-                            ConfigText Credentials CtlConfig Declarations DnsCache DynamicConfig EncodedText
+                            ConfigText Credentials CtlConfig Declarations DnsCache DynamicConfig EffectiveConfig LockTableSize EncodedText
                             GucNumber HostPort LocalConfig LogConfig LogFormat NearMiss Places
                             PlugIns PostgresConfig PostgresParameters PostgresSettings Problem
                             RestApiConfig Setting SettingsWithoutEffect Type WatchdogConfig Words

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
@@ -74,6 +75,8 @@ final class PostgresRules {
                                                                                         .getSimpleName())))
                                         .should()
                                         .beFinal()),
+                "nothing holds the wiring",
+                noFields().should().haveRawType(module + ".PostgresWiring"),
                 "observing changes nothing",
                 methods()
                         .that()

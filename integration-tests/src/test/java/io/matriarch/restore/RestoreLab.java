@@ -27,6 +27,7 @@ final class RestoreLab implements AfterEachCallback {
     private LabBackupTool tool;
     private String path;
     private int major;
+    private String hostLocale = "";
 
     /**
      * Returns the primary, after the first backup.
@@ -62,6 +63,11 @@ final class RestoreLab implements AfterEachCallback {
         return leader;
     }
 
+    /** Gives all hosts this locale, such as {@code ru_RU.CP1251}. Call before the start. */
+    void useHostLocale(String locale) {
+        hostLocale = locale;
+    }
+
     LabBackupTool tool() {
         return tool;
     }
@@ -75,6 +81,11 @@ final class RestoreLab implements AfterEachCallback {
     private void setUpNodes() throws Exception {
         useVersion(major);
         members.shell("mkdir -p backup/wal barman/demo/incoming locales");
+        if (!hostLocale.isEmpty()) {
+            members.shell(
+                    "localedef -i %s locales/%s"
+                            .formatted(hostLocale.replace(".", " -f "), hostLocale));
+        }
         List<String> recipe = recipeForAnotherTool();
         members.script("restore-backup", recipe.get(1));
         String section =
@@ -94,7 +105,8 @@ final class RestoreLab implements AfterEachCallback {
 
     private String environment(Node node) {
         return "HOME=%1$s PGBACKREST_CONFIG=%1$s/pgbackrest.conf PG_CLUSTER_CONF_ROOT=%1$s LOCPATH=%2$s PATH=%3$s"
-                .formatted(file(node.name() + "-home"), file("locales"), path);
+                        .formatted(file(node.name() + "-home"), file("locales"), path)
+                + (hostLocale.isEmpty() ? "" : " LC_ALL= LANG=" + hostLocale);
     }
 
     Path file(String name) {

@@ -2,6 +2,10 @@ package io.matriarch.postgres;
 
 import io.matriarch.engine.port.FencingPort;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.lifecycle.Deadman;
+import io.matriarch.postgres.lifecycle.Fencing;
+import io.matriarch.postgres.lifecycle.Guardian;
+import io.matriarch.postgres.server.LeaseNote;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -9,39 +13,58 @@ import java.util.OptionalLong;
  * From the end of the lease to the end of the server, nothing waits for a disk, a pipe or another
  * process than the server. Nor does it wait for a lock whose holder does. Logging comes afterwards.
  */
-record LocalFencing(PostgresWiring parts) implements FencingPort {
+record LocalFencing(Fencing fencing, Deadman deadman, Guardian guardian, LeaseNote note)
+        implements FencingPort {
+    /** For the rest of the daemon's start, and its first request to the DCS. */
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+
+    private static final Duration GENTLE_STOP = Duration.ofSeconds(2);
+
+    /**
+     * Fences a primary when the lease of the previous daemon ends, unless the HA loop has taken
+     * over by then. If it has ended already, the DCS gets a moment to respond.
+     */
+    void guardInherited() {
+        note.inherited()
+                .ifPresent(
+                        end -> {
+                            long soonest = System.nanoTime() + FIRST_ANSWER.toNanos();
+                            long at = end - GENTLE_STOP.toNanos();
+                            deadman.set(at - soonest < 0 ? soonest : at, end);
+                        });
+    }
 
     @Override
     public void fence(StopMode mode, Duration budget, Runnable done) {
-        parts.fencing.fence(mode, budget, done);
+        fencing.fence(mode, budget, done);
     }
 
     @Override
     public void arm(long at, long writesEndAt) {
-        parts.deadman.set(at, writesEndAt);
-        parts.guardian.proven(at, writesEndAt);
-        parts.note.proven(writesEndAt);
+        deadman.set(at, writesEndAt);
+        guardian.proven(at, writesEndAt);
+        note.proven(writesEndAt);
     }
 
     @Override
     public void guard(long at, long writesEndAt) {
-        parts.deadman.set(at, writesEndAt);
+        deadman.set(at, writesEndAt);
     }
 
     @Override
     public void disarm() {
-        parts.deadman.cancel();
-        parts.note.gone();
+        deadman.cancel();
+        note.gone();
     }
 
     @Override
     public void relieve() {
         disarm();
-        parts.guardian.suspend();
+        guardian.suspend();
     }
 
     @Override
     public OptionalLong inheritedLease() {
-        return parts.note.inherited();
+        return note.inherited();
     }
 }

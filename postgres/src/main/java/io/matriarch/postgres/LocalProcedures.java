@@ -2,82 +2,82 @@ package io.matriarch.postgres;
 
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.MaintenanceRun;
-import io.matriarch.engine.port.ActionResult;
-import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.procedure.HeldServer;
+import io.matriarch.postgres.procedure.ProcedureCluster;
 import io.matriarch.postgres.restore.BackupGuard;
 import io.matriarch.postgres.restore.MemberRestore;
 import io.matriarch.postgres.restore.RestoreCluster;
-import io.matriarch.postgres.restore.RestoreDirectory;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.upgrade.MemberUpgrade;
 import io.matriarch.postgres.upgrade.UpgradeCluster;
-import io.matriarch.postgres.upgrade.UpgradeDirectory;
-import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** This member's part in the procedures that can keep the HA loop from acting on PostgreSQL. */
 public final class LocalProcedures {
-    private final PostgresWiring parts;
-    private final UpgradeDirectory upgrade;
-    private final RestoreDirectory restore;
+    private final Supplier<Installation> installation;
+    private final LifecycleView lifecycle;
+    private final DcsCache dcs;
+    private final Executor io;
+    private final ProcedureHold hold;
+    private final BiFunction<String, ProcedureCluster, HeldServer> heldServer;
     private volatile Optional<BackupGuard> backups = Optional.empty();
 
-    LocalProcedures(PostgresWiring parts) {
-        this.parts = parts;
-        this.upgrade = new UpgradeDirectory(parts.installation);
-        this.restore = new RestoreDirectory(parts.installation, parts.memberFiles);
+    /**
+     * @param heldServer takes the name of the procedure
+     */
+    LocalProcedures(
+            Supplier<Installation> installation,
+            LifecycleView lifecycle,
+            DcsCache dcs,
+            Executor io,
+            ProcedureHold hold,
+            BiFunction<String, ProcedureCluster, HeldServer> heldServer) {
+        this.installation = installation;
+        this.lifecycle = lifecycle;
+        this.dcs = dcs;
+        this.io = io;
+        this.hold = hold;
+        this.heldServer = heldServer;
     }
 
     /** Reads no disk. */
     public boolean isHeld() {
-        return upgrade.isHeld() || restore.isHeld();
+        return hold.isHeld();
     }
 
     /** Says which procedure holds the member, and how to end that. */
     public Optional<String> hold() {
-        if (upgrade.isHeld()) {
-            return Optional.of(
-                    "a major upgrade is in progress on this member; finish it or roll it back with matriarchctl upgrade");
-        }
-        return Optional.of(
-                        "a restore is in progress on this member; finish it or roll it back with matriarchctl restore")
-                .filter(any -> restore.isHeld());
-    }
-
-    /** The wait keeps the HA loop from requesting the action again in a busy loop. */
-    ActionResult refuse(Cancellation cancellation) {
-        ActionResult refusal =
-                hold().<ActionResult>map(ActionResult.Failed::new)
-                        .orElseGet(ActionResult.Cancelled::new);
-        cancellation.pause(Duration.ofSeconds(1));
-        return refusal;
+        return hold.reason();
     }
 
     /** Call once. */
     public MemberUpgrade upgrade(UpgradeCluster cluster) {
-        upgrade.completeRemoval();
+        hold.upgrade().completeRemoval();
         return new MemberUpgrade(
-                parts.installation,
-                parts.dcs,
-                upgrade,
-                parts.heldServer(MaintenanceRun.MAJOR_UPGRADE, cluster),
+                installation,
+                dcs,
+                hold.upgrade(),
+                heldServer.apply(MaintenanceRun.MAJOR_UPGRADE, cluster),
                 cluster);
     }
 
-    /** Call once, before the HA loop starts. */
+    /**
+     * Call once, before the HA loop starts.
+     *
+     * @param config the newest section {@code restore}; it is needed also without a server, to
+     *     which the HA loop applies no configuration
+     */
     public MemberRestore restore(RestoreCluster cluster, Supplier<Optional<RestoreConfig>> config) {
-        backups =
-                Optional.of(
-                        new BackupGuard(
-                                parts.installation,
-                                parts.lifecycle,
-                                parts.dcs,
-                                config,
-                                parts.lanes.readers()));
+        backups = Optional.of(new BackupGuard(installation, lifecycle, dcs, config, io));
         return new MemberRestore(
-                parts.installation,
-                restore,
-                parts.heldServer(MaintenanceRun.RESTORE, cluster),
+                installation,
+                hold.restore(),
+                heldServer.apply(MaintenanceRun.RESTORE, cluster),
                 cluster,
                 config);
     }

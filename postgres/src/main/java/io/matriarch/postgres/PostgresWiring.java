@@ -1,10 +1,11 @@
 package io.matriarch.postgres;
 
-import io.matriarch.engine.config.dynamic.DynamicConfig;
-import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.LocalState;
-import io.matriarch.engine.port.ObservationPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.postgres.archive.ArchiveMonitor;
@@ -38,7 +39,6 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.procedure.HeldServer;
-import io.matriarch.postgres.procedure.ProcedureCluster;
 import io.matriarch.postgres.replication.ConfirmedWalCheck;
 import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.replication.Promoter;
@@ -47,6 +47,7 @@ import io.matriarch.postgres.replication.SiteCatchUp;
 import io.matriarch.postgres.replication.StandbyRepair;
 import io.matriarch.postgres.replication.WalFetcher;
 import io.matriarch.postgres.replication.WalInstaller;
+import io.matriarch.postgres.restore.RestoreDirectory;
 import io.matriarch.postgres.rewind.CrashRecoverer;
 import io.matriarch.postgres.rewind.DiscardedWal;
 import io.matriarch.postgres.rewind.DivergedWal;
@@ -55,7 +56,6 @@ import io.matriarch.postgres.rewind.Rewinder;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.CurrentInstallation;
 import io.matriarch.postgres.server.DcsCache;
-import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.FailsafeNotes;
 import io.matriarch.postgres.server.FormerMembersFile;
 import io.matriarch.postgres.server.LeaseNote;
@@ -66,137 +66,110 @@ import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.PromoteRequest;
 import io.matriarch.postgres.server.ServerLifecycle;
+import io.matriarch.postgres.server.TermFile;
 import io.matriarch.postgres.slots.SlotCopies;
 import io.matriarch.postgres.slots.SlotExecutor;
 import io.matriarch.postgres.slots.SlotFetcher;
 import io.matriarch.postgres.slots.SlotMaintenance;
 import io.matriarch.postgres.slots.SlotTroubles;
+import io.matriarch.postgres.upgrade.UpgradeDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the objects of the module, and connects them. Only this package sees them all. */
+/**
+ * Creates the objects of the module, connects them, and starts their threads. Each object gets what
+ * it needs in its constructor. {@link LocalPostgres} copies the fields, and drops the wiring.
+ */
 final class PostgresWiring {
     private static final Logger log = LoggerFactory.getLogger(PostgresWiring.class);
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(4);
 
-    final Lanes lanes = new Lanes();
-    final Scheduler scheduler;
-    private final ObservationPort.EventListener events;
-
-    /** The actions that run, or wait for their thread. */
-    final Set<Cancellation> running = ConcurrentHashMap.newKeySet();
-
-    /** The dynamic configuration that the previous daemon has cached. */
-    final Map<String, Object> remembered;
-
-    final DcsCache dcs = new DcsCache();
     final CurrentInstallation installation;
     final PostmasterTracker tracker;
-    final ServerLifecycle lifecycle;
-    final ParameterOverrides overrides;
-    final MemberFiles memberFiles;
     final LocalProcedures procedures;
-    final LeaseNote note;
-    final FailsafeNotes failsafe;
-    final FormerMembersFile formerMembers;
-    final PromoteRequest promotion;
-    final ConfirmedWalCheck confirmedWal;
-    final ConfigFiles files;
-    final Reloader reloader;
-    final AwaitedStandbys awaited;
-    final OwnDatabase database;
-    final SlotCopies slotCopies;
-    final SlotExecutor slotExecutor;
-    final SlotMaintenance slots;
     final Guardian guardian;
-    final Exits exits;
-    final Callbacks callbacks;
-    final Starter starter;
-    final Stopper stopper;
-    final Fencing fencing;
-    final Deadman deadman;
-    final UnarchivedWal unarchived;
     final ArchiveMonitor archive;
-    final OutsideServer outside;
-    final Promoter promoter;
-    final Bootstrapper bootstrapper;
-    final Adoption adoption;
-    final ReplicaCreator creator;
-    final Follower follower;
-    final SiteCatchUp catchUp;
-    final WalFetcher walFetcher;
-    final Divergence divergence;
-    final Rewinder rewinder;
-    final CrashRecoverer recoverer;
-    final Actions actions;
-    final Heartbeat heartbeat;
-    final CommitWaitMonitor commitWaits;
-    final Observer observer;
     final Observations observations;
-    final HealthProbes probes;
     final Diagnostics diagnostics;
-    final ServerConfiguration configuration;
-    final Applier applier;
+    final PostgresPorts ports;
+    final ConfigChecks configChecks;
+    final Supplier<List<Fault>> faults;
+    final List<Runnable> shutdown;
 
     PostgresWiring(
-            LocalPostgresSetup setup, Scheduler scheduler, ObservationPort.EventListener events) {
-        this.scheduler = scheduler;
-        this.events = events;
-        remembered = DynamicCache.read(Path.of(setup.effective().apply(Map.of()).dataDir()));
+            LocalPostgresSetup setup,
+            EffectiveConfig config,
+            Scheduler scheduler,
+            Consumer<String> wakeLoop) {
+        Lanes lanes = new Lanes();
+        // The actions that run, or wait for their thread
+        Set<Cancellation> running = ConcurrentHashMap.newKeySet();
+        BooleanSupplier actionRuns = () -> !running.isEmpty();
+        DcsCache dcs = new DcsCache();
         Executor io = lanes.readers();
         Commands commands = new Commands(setup.commandPrefix(), io);
 
         // The shared state, and the files of the daemon
-        installation =
-                new CurrentInstallation(setup, commands, setup.effective().apply(remembered));
+        installation = new CurrentInstallation(setup, commands, config);
         tracker = new PostmasterTracker(installation);
-        lifecycle =
+        ServerLifecycle lifecycle =
                 new ServerLifecycle(
                         installation.get().directory(),
                         tracker.postmaster().isPresent(),
                         scheduler::nanos);
-        overrides = new ParameterOverrides(installation);
-        memberFiles = MemberFiles.open(installation, tracker, dcs);
-        procedures = new LocalProcedures(this);
-        note = new LeaseNote(installation, lanes.notes());
-        failsafe = new FailsafeNotes(installation, memberFiles, lanes.notes());
-        formerMembers = new FormerMembersFile(installation);
-        promotion = new PromoteRequest(installation, tracker);
-        confirmedWal =
+        ParameterOverrides overrides = new ParameterOverrides(installation);
+        MemberFiles memberFiles = MemberFiles.open(installation, tracker, dcs);
+        ProcedureHold hold =
+                new ProcedureHold(
+                        new UpgradeDirectory(installation),
+                        new RestoreDirectory(installation, memberFiles));
+        LeaseNote note = new LeaseNote(installation, lanes.notes());
+        FailsafeNotes failsafe = new FailsafeNotes(installation, memberFiles, lanes.notes());
+        FormerMembersFile formerMembers = new FormerMembersFile(installation);
+        PromoteRequest promotion = new PromoteRequest(installation, tracker);
+        ConfirmedWalCheck confirmedWal =
                 new ConfirmedWalCheck(
                         installation,
                         tracker,
                         memberFiles,
                         io,
-                        () -> wakeLoop("the member has a new ID"));
+                        () -> wakeLoop.accept("the member has a new ID"));
 
         // Configuration and slots
-        files = new ConfigFiles(installation, tracker, dcs, overrides, memberFiles);
-        inheritStandbys();
-        reloader = new Reloader(installation, tracker, lifecycle, dcs, memberFiles, files);
-        awaited = new AwaitedStandbys(installation, tracker, overrides, reloader);
-        database = new OwnDatabase(installation);
+        ConfigFiles files = new ConfigFiles(installation, tracker, dcs, overrides, memberFiles);
+        // Commits and logical consumers keep waiting for the standbys that the last daemon set.
+        files.written(AwaitedStandbys.SETTING).map(StandbyNames::parse).ifPresent(overrides::await);
+        overrides.failoverSlots().configure(config.settings());
+        Reloader reloader = new Reloader(installation, tracker, lifecycle, dcs, memberFiles, files);
+        AwaitedStandbys awaited = new AwaitedStandbys(installation, tracker, overrides, reloader);
+        OwnDatabase database = new OwnDatabase(installation);
+        configChecks = new ConfigChecks(installation, tracker, files, database);
         SlotTroubles troubles = new SlotTroubles();
-        slotCopies = new SlotCopies(installation, troubles);
-        slotExecutor = new SlotExecutor(installation, overrides, io, troubles);
+        SlotCopies slotCopies = new SlotCopies(installation, troubles);
+        SlotExecutor slotExecutor = new SlotExecutor(installation, overrides, io, troubles);
         SlotFetcher fetcher =
                 new SlotFetcher(
                         installation,
                         io,
                         slotCopies,
                         troubles,
-                        () -> wakeLoop("logical slots are fetched"));
-        slots =
+                        () -> wakeLoop.accept("logical slots are fetched"));
+        SlotMaintenance slots =
                 new SlotMaintenance(
                         installation,
                         tracker,
@@ -210,9 +183,9 @@ final class PostgresWiring {
         Launcher launcher = new Launcher(installation, tracker, memberFiles);
         guardian = new Guardian(installation, tracker, lifecycle, dcs, lanes.guardian());
         commands.signalBy(guardian::signal);
-        exits = new Exits(setup.guardian().map(Path::getParent));
-        callbacks = new Callbacks(installation, lanes.callbacks());
-        starter =
+        Exits exits = new Exits(setup.guardian().map(Path::getParent));
+        Callbacks callbacks = new Callbacks(installation, lanes.callbacks());
+        Starter starter =
                 new Starter(
                         installation,
                         tracker,
@@ -223,24 +196,25 @@ final class PostgresWiring {
                         launcher,
                         guardian,
                         slotCopies);
-        stopper = new Stopper(installation, tracker, lifecycle, new Killer(tracker), guardian);
-        fencing =
+        Stopper stopper =
+                new Stopper(installation, tracker, lifecycle, new Killer(tracker), guardian);
+        Fencing fencing =
                 new Fencing(
                         tracker, lifecycle, launcher, stopper, callbacks, lanes, scheduler,
                         running);
-        deadman = new Deadman(installation, tracker, lifecycle, fencing, lanes, this::isBusy);
+        Deadman deadman = new Deadman(installation, tracker, lifecycle, fencing, lanes, actionRuns);
 
         // The WAL archive
         StoppedSettings settings = new StoppedSettings(installation, files);
         ReadyWal readyWal = new ReadyWal(installation, settings);
-        unarchived = new UnarchivedWal(installation, tracker, settings, io);
+        UnarchivedWal unarchived = new UnarchivedWal(installation, tracker, settings, io);
         archive = new ArchiveMonitor(installation, tracker, lifecycle, dcs, memberFiles, io);
 
         // The other actions
         DiscardedWal discarded = new DiscardedWal(installation);
         DivergedWal diverged = new DivergedWal(installation, tracker, dcs, memberFiles, discarded);
-        outside = new OutsideServer(installation, tracker, dcs, files);
-        promoter =
+        OutsideServer outside = new OutsideServer(installation, tracker, dcs, files);
+        Promoter promoter =
                 new Promoter(
                         installation,
                         tracker,
@@ -251,15 +225,15 @@ final class PostgresWiring {
                         stopper,
                         guardian,
                         reloader);
-        bootstrapper =
+        Bootstrapper bootstrapper =
                 new Bootstrapper(
                         installation, tracker, lifecycle, memberFiles, files, starter, stopper, io);
-        adoption =
+        Adoption adoption =
                 new Adoption(
                         installation, tracker, lifecycle, dcs, files, starter, reloader, outside);
-        creator =
+        ReplicaCreator creator =
                 new ReplicaCreator(installation, lifecycle, dcs, memberFiles, files, diverged, io);
-        follower =
+        Follower follower =
                 new Follower(
                         installation,
                         tracker,
@@ -271,22 +245,7 @@ final class PostgresWiring {
                         starter,
                         stopper,
                         reloader);
-        catchUp = new SiteCatchUp(installation, follower, io);
-        WalInstaller installer =
-                new WalInstaller(
-                        installation,
-                        tracker,
-                        lifecycle,
-                        memberFiles,
-                        follower,
-                        starter,
-                        stopper,
-                        callbacks);
-        walFetcher =
-                new WalFetcher(
-                        installation, memberFiles, follower, installer, this::statusForAction);
-        divergence = new Divergence(installation, tracker);
-        rewinder =
+        Rewinder rewinder =
                 new Rewinder(
                         installation,
                         tracker,
@@ -296,18 +255,22 @@ final class PostgresWiring {
                         readyWal,
                         diverged,
                         settings);
-        recoverer = new CrashRecoverer(installation, tracker, starter, readyWal);
-        actions = new Actions(this);
 
         // Observation
-        heartbeat = new Heartbeat(installation, dcs);
-        commitWaits =
+        Heartbeat heartbeat = new Heartbeat(installation, dcs);
+        CommitWaitMonitor commitWaits =
                 new CommitWaitMonitor(
-                        installation, overrides, io, () -> wakeLoop(AwaitedStandbys.SETTING));
+                        installation,
+                        overrides,
+                        io,
+                        () -> wakeLoop.accept(AwaitedStandbys.SETTING));
         WalTracker wal =
                 new WalTracker(
-                        installation, memberFiles, io, () -> wakeLoop("the end of WAL is known"));
-        observer =
+                        installation,
+                        memberFiles,
+                        io,
+                        () -> wakeLoop.accept("the end of WAL is known"));
+        Observer observer =
                 new Observer(
                         installation,
                         tracker,
@@ -318,8 +281,25 @@ final class PostgresWiring {
                         files,
                         outside,
                         wal);
-        observations = new Observations(lanes.observing(), scheduler, new StateTracker(this)::next);
-        probes = new HealthProbes(installation, tracker, observations::answeredQueries);
+        StateTracker states =
+                new StateTracker(
+                        installation,
+                        tracker,
+                        lifecycle,
+                        dcs,
+                        overrides,
+                        memberFiles,
+                        formerMembers,
+                        promotion,
+                        observer,
+                        heartbeat,
+                        commitWaits,
+                        callbacks,
+                        actionRuns,
+                        new AtomicBoolean(tracker.postmaster().isPresent()));
+        observations = new Observations(lanes.observing(), scheduler, states::next);
+        HealthProbes probes =
+                new HealthProbes(installation, tracker, observations::answeredQueries);
         diagnostics =
                 new Diagnostics(
                         installation,
@@ -343,15 +323,14 @@ final class PostgresWiring {
                         exits,
                         lanes.applying(),
                         reloader::upstream,
-                        () -> wakeLoop("the standby is streaming"));
-        configuration =
+                        () -> wakeLoop.accept("the standby is streaming"));
+        ServerConfiguration configuration =
                 new ServerConfiguration(
                         installation,
                         tracker,
                         lifecycle,
                         overrides,
                         reloader,
-                        database,
                         memberFiles.walFetch(),
                         callbacks);
         RoutineDuties duties =
@@ -360,73 +339,156 @@ final class PostgresWiring {
                         observations,
                         heartbeat,
                         configuration,
+                        database,
                         files.reserve(),
                         memberFiles.unfinished().external(),
                         reconnector,
                         new StandbyRepair(installation),
                         slots);
-        applier = new Applier(duties.list(), lanes.applying(), this::isBusy);
-    }
+        Applier applier = new Applier(duties.list(), lanes.applying(), actionRuns);
+        faults =
+                () ->
+                        Stream.concat(
+                                        slotExecutor
+                                                .fault()
+                                                .filter(any -> lifecycle.role() == Role.PRIMARY)
+                                                .stream(),
+                                        applier.fault().stream())
+                                .toList();
 
-    void start() {
+        // The ports, and the procedures
+        WalInstaller installer =
+                new WalInstaller(
+                        installation,
+                        tracker,
+                        lifecycle,
+                        memberFiles,
+                        follower,
+                        starter,
+                        stopper,
+                        callbacks);
+        WalFetcher walFetcher =
+                new WalFetcher(
+                        installation, memberFiles, follower, installer, statusOf(observations));
+        UntestedVersion version = new UntestedVersion(installation);
+        Actions actions =
+                new Actions(
+                        memberFiles,
+                        version,
+                        new SetupActions(outside, adoption, bootstrapper, starter, callbacks),
+                        new CloneActions(
+                                installation,
+                                tracker,
+                                memberFiles,
+                                adoption,
+                                creator,
+                                stopper,
+                                follower),
+                        new StartStopActions(
+                                installation,
+                                tracker,
+                                lifecycle,
+                                starter,
+                                stopper,
+                                follower,
+                                unarchived,
+                                callbacks),
+                        promoter,
+                        follower,
+                        new SiteCatchUp(installation, follower, io),
+                        walFetcher,
+                        new Divergence(installation, tracker),
+                        rewinder,
+                        new CrashRecoverer(installation, tracker, starter, readyWal));
+        LocalActions actionPort =
+                new LocalActions(
+                        installation,
+                        lanes,
+                        scheduler,
+                        wakeLoop,
+                        running,
+                        hold,
+                        memberFiles.termFile(),
+                        formerMembers,
+                        confirmedWal,
+                        actions,
+                        dcs,
+                        guardian,
+                        configuration,
+                        applier,
+                        archive,
+                        awaited);
+        LocalFencing fencingPort = new LocalFencing(fencing, deadman, guardian, note);
+        procedures =
+                new LocalProcedures(
+                        installation,
+                        lifecycle,
+                        dcs,
+                        io,
+                        hold,
+                        (procedure, cluster) ->
+                                new HeldServer(
+                                        procedure,
+                                        installation,
+                                        tracker,
+                                        lifecycle,
+                                        overrides,
+                                        memberFiles,
+                                        new HeldServer.Actions(
+                                                actionPort::runForProcedure, lanes.action()),
+                                        next -> actionPort.apply(next, Optional.empty()),
+                                        actionPort::reload,
+                                        awaited,
+                                        cluster));
+        ports =
+                new PostgresPorts(
+                        new LocalObservation(
+                                installation,
+                                lanes,
+                                scheduler,
+                                tracker,
+                                memberFiles,
+                                observations,
+                                probes,
+                                configuration,
+                                slotCopies),
+                        actionPort,
+                        fencingPort,
+                        new LocalStateFiles(
+                                lanes,
+                                scheduler,
+                                memberFiles.termFile(),
+                                confirmedWal,
+                                formerMembers,
+                                procedures,
+                                failsafe));
+        shutdown =
+                List.of(
+                        () -> running.forEach(Cancellation::cancel),
+                        () -> lanes.applying().execute(slots::close),
+                        archive::close,
+                        diagnostics::close,
+                        unarchived::close,
+                        exits::close, // Its listeners use the threads.
+                        lanes::close,
+                        heartbeat::close,
+                        guardian::close);
+
+        if (config.provisional() || !config.settings().pause()) {
+            fencingPort.guardInherited();
+        }
+        version.warn();
         unarchived.archiveInBackground();
-        new Watcher(installation, tracker, exits, this::wakeLoop, lanes.timer()).start();
+        new Watcher(installation, tracker, exits, wakeLoop, lanes.timer()).start();
         lanes.fence().execute(fencing::rehearse);
-        lanes.terms().execute(this::saveMemberId);
-    }
-
-    void close() {
-        running.forEach(Cancellation::cancel);
-        lanes.applying().execute(slots::close);
-        archive.close();
-        diagnostics.close();
-        unarchived.close();
-        // The listeners of exits use the threads.
-        exits.close();
-        lanes.close();
-        heartbeat.close();
-        guardian.close();
-    }
-
-    boolean isBusy() {
-        return !running.isEmpty();
-    }
-
-    void wakeLoop(String why) {
-        scheduler.execute(() -> events.changed(why));
-    }
-
-    HeldServer heldServer(String procedure, ProcedureCluster cluster) {
-        LocalActions port = new LocalActions(this);
-        return new HeldServer(
-                procedure,
-                installation,
-                tracker,
-                lifecycle,
-                overrides,
-                memberFiles,
-                new HeldServer.Actions(port::runForProcedure, lanes.action()),
-                settings -> port.apply(settings, Optional.empty()),
-                port::reload,
-                awaited,
-                cluster);
-    }
-
-    Settings rememberedSettings() {
-        return DynamicConfig.atStartup(Map.of(), remembered);
-    }
-
-    /** Commits and logical consumers keep waiting for the standbys that the last daemon set. */
-    private void inheritStandbys() {
-        files.written(AwaitedStandbys.SETTING).map(StandbyNames::parse).ifPresent(overrides::await);
-        overrides.failoverSlots().configure(rememberedSettings());
+        lanes.terms().execute(() -> saveMemberId(files, memberFiles.termFile()));
     }
 
     /** A data directory that no member has used yet stays unchanged until it is taken over. */
-    private void saveMemberId() {
+    private static void saveMemberId(ConfigFiles files, TermFile termFile) {
         try {
-            if (files.managed()) {
-                memberFiles.termFile().write();
+            if (files.existing().isManaged()) {
+                termFile.write();
             }
         } catch (IOException e) {
             log.debug("the member ID is saved with the next term: {}", ErrorText.of(e));
@@ -434,11 +496,13 @@ final class PostgresWiring {
     }
 
     /** Empty if the server is not running, or if the observation takes too long. */
-    private Optional<PostgresStatus> statusForAction() {
-        return observations
-                .next()
-                .thenApply(LocalState::status)
-                .completeOnTimeout(Optional.empty(), STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
+    private static Supplier<Optional<PostgresStatus>> statusOf(Observations observations) {
+        return () ->
+                observations
+                        .next()
+                        .thenApply(LocalState::status)
+                        .completeOnTimeout(
+                                Optional.empty(), STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                        .join();
     }
 }

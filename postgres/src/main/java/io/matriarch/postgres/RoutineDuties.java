@@ -11,6 +11,7 @@ import io.matriarch.postgres.replication.Reconnector;
 import io.matriarch.postgres.replication.StandbyRepair;
 import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.OwnDatabase;
 import io.matriarch.postgres.slots.SlotMaintenance;
 import java.sql.SQLException;
 import java.util.List;
@@ -22,6 +23,7 @@ record RoutineDuties(
         Observations observations,
         Heartbeat heartbeat,
         ServerConfiguration configuration,
+        OwnDatabase database,
         ReservedSpace reserve,
         ExternalDirectories directories,
         Reconnector reconnector,
@@ -32,10 +34,10 @@ record RoutineDuties(
     List<Duty> list() {
         return List.of(
                 new Duty(
-                        "the preparation of the configuration",
-                        "prepare the configuration",
+                        "the check of the server's owner",
+                        "check whether the server belongs to this cluster",
                         cycle -> true,
-                        configuration::prepare),
+                        configuration::checkOwner),
                 new Duty(
                         "the update of the configuration files",
                         "write the configuration files",
@@ -46,7 +48,7 @@ record RoutineDuties(
                 whileRunning(
                         "the change of the daemon's database",
                         "change the daemon's database",
-                        cycle -> configuration.followDatabase()),
+                        cycle -> database.follow()),
                 whileRunning(
                         "the check of WAL and tablespace directories",
                         "check the WAL and tablespace directories",

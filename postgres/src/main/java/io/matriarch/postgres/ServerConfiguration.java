@@ -1,7 +1,6 @@
 package io.matriarch.postgres;
 
-import io.matriarch.engine.config.PostgresConfig;
-import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
@@ -14,7 +13,6 @@ import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.CurrentInstallation;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.LifecycleView;
-import io.matriarch.postgres.server.OwnDatabase;
 import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.WalFetchState;
@@ -36,7 +34,7 @@ final class ServerConfiguration {
 
     /** What the configuration files of a running server depend on. */
     private record FileInputs(
-            PostgresConfig config,
+            long configNumber,
             Optional<ServerProcess> server,
             Role role,
             Optional<StandbyNames> awaited,
@@ -49,7 +47,6 @@ final class ServerConfiguration {
     private final LifecycleView lifecycle;
     private final ParameterOverrides overrides;
     private final Reloader reloader;
-    private final OwnDatabase database;
     private final WalFetchState walFetch;
     private final Callbacks callbacks;
     private final AtomicBoolean reloadDue = new AtomicBoolean();
@@ -58,10 +55,8 @@ final class ServerConfiguration {
     private Optional<ServerProcess> unreloaded;
 
     private boolean writable;
-    private boolean writeFailed;
     private Optional<FileInputs> loaded = Optional.empty();
     private Map<String, Object> cached = Map.of();
-    private volatile Map<String, Object> merged = Map.of();
     private volatile Optional<Map<String, Object>> applied = Optional.empty();
 
     ServerConfiguration(
@@ -70,7 +65,6 @@ final class ServerConfiguration {
             LifecycleView lifecycle,
             ParameterOverrides overrides,
             Reloader reloader,
-            OwnDatabase database,
             WalFetchState walFetch,
             Callbacks callbacks) {
         this.installation = installation;
@@ -78,14 +72,15 @@ final class ServerConfiguration {
         this.lifecycle = lifecycle;
         this.overrides = overrides;
         this.reloader = reloader;
-        this.database = database;
         this.walFetch = walFetch;
         this.callbacks = callbacks;
         this.unreloaded = tracker.postmaster();
     }
 
-    /** Takes the settings of a cycle at once, so that the next action already has them. */
-    void accept(Settings settings, Optional<ClusterView> view, boolean actionRuns) {
+    /** Takes the configuration of a cycle at once, so that the next action already has it. */
+    void accept(EffectiveConfig config, Optional<ClusterView> view, boolean actionRuns) {
+        installation.configure(config);
+        Settings settings = config.settings();
         boolean guarded = view.filter(seen -> !seen.sync().isEmpty()).isPresent();
         boolean standby =
                 lifecycle.role() == Role.REPLICA || lifecycle.role() == Role.STANDBY_LEADER;
@@ -95,10 +90,6 @@ final class ServerConfiguration {
             overrides.awaitAsConfigured();
         } else if (standby && !actionRuns) {
             overrides.awaitAsStandby(settings.synchronous());
-        }
-        // After a reload the member's own file may differ.
-        if (!actionRuns && (reloadDue.get() || !settings.document().equals(merged))) {
-            merge(settings.document());
         }
     }
 
@@ -112,26 +103,13 @@ final class ServerConfiguration {
         return reloadDue.get() ? Optional.empty() : applied;
     }
 
-    /** Merges the configuration, and finds out whether it may be written. */
-    void prepare(Duty.Cycle cycle) throws IOException {
-        merge(cycle.settings().document());
+    void checkOwner(Duty.Cycle cycle) throws IOException {
         writable = tracker.postmaster().isPresent() && reloader.mayWrite(cycle.view());
     }
 
-    /** Whether a server of this cluster is up, as far as {@link #prepare} last knew. */
+    /** Whether a server of this cluster is up, as far as {@link #checkOwner} last knew. */
     boolean isWritable() {
         return writable;
-    }
-
-    private void merge(Map<String, Object> document) {
-        try {
-            installation.configure(installation.get().setup().effective().apply(document));
-            merged = document;
-        } catch (ConfigException e) {
-            LOG.error(
-                    "the new configuration is invalid, so the previous one stays in effect: {}",
-                    e.getMessage());
-        }
     }
 
     /**
@@ -155,13 +133,6 @@ final class ServerConfiguration {
         written.check();
     }
 
-    void followDatabase() {
-        if (reloadDue.get()) {
-            database.tryAgain();
-        }
-        database.follow();
-    }
-
     void cache(Duty.Cycle cycle) throws IOException {
         Map<String, Object> document = cycle.settings().document();
         if (!document.equals(cached)) {
@@ -178,26 +149,22 @@ final class ServerConfiguration {
         boolean forced = reloadDue.getAndSet(false) | overrides.failoverSlots().takeMismatch();
         // If the source of fetched WAL has become the leader, no action restores the slot.
         boolean fetchEnded = hasOtherLeader(cycle.view()) && walFetch.end();
-        FileInputs inputs = fileInputs();
+        EffectiveConfig config = installation.get().effective();
+        FileInputs inputs = fileInputs(config);
         if (forced || fetchEnded || !loaded.equals(Optional.of(inputs))) {
             loaded = Optional.empty();
             ConfigFiles.Written written = reloader.write();
-            boolean complete = written.failure().isEmpty();
-            // A retry may only have cleaned postgresql.auto.conf, which counts as no change.
-            boolean changed = written.changed() || complete && (forced || writeFailed);
+            boolean changed = written.changed() || forced && written.failure().isEmpty();
             boolean reloaded =
                     (changed || forced || inputs.server().equals(unreloaded)) && reloader.reload();
             unreloaded = Optional.empty();
-            writeFailed = !complete;
             if (reloaded && changed) {
                 callbacks.call(Callbacks.Event.ON_RELOAD, lifecycle.role());
             }
             written.check();
             loaded = Optional.of(inputs);
         }
-        if (cycle.settings().document().equals(merged)) {
-            applied = Optional.of(cycle.settings().document());
-        }
+        applied = Optional.of(config.settings().document());
     }
 
     void readPendingRestart() throws SQLException {
@@ -210,9 +177,9 @@ final class ServerConfiguration {
                 .isPresent();
     }
 
-    private FileInputs fileInputs() {
+    private FileInputs fileInputs(EffectiveConfig config) {
         return new FileInputs(
-                installation.get().configured(),
+                config.number(),
                 tracker.postmaster(),
                 lifecycle.role(),
                 overrides.awaited(),

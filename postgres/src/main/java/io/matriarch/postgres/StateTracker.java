@@ -6,48 +6,69 @@ import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.engine.port.WalReceiverTimes;
 import io.matriarch.postgres.monitor.CommitWaitMonitor;
+import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observation;
+import io.matriarch.postgres.monitor.Observer;
 import io.matriarch.postgres.server.Callbacks;
+import io.matriarch.postgres.server.CurrentInstallation;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.FormerMembersFile;
 import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.PromoteRequest;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.server.ServerLifecycle.ObservedState;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs the {@link Observer}, and does what follows from its result. Only the observing thread uses
  * it.
+ *
+ * @param joining the server ran before this daemon, and {@code on_start} has not been called for it
  */
-final class StateTracker {
-    private final PostgresWiring parts;
-
-    /** The server ran before this daemon, and {@code on_start} has not been called for it. */
-    private boolean joining;
-
-    StateTracker(PostgresWiring parts) {
-        this.parts = parts;
-        this.joining = parts.tracker.postmaster().isPresent();
-    }
+record StateTracker(
+        CurrentInstallation installation,
+        PostmasterTracker tracker,
+        ServerLifecycle lifecycle,
+        DcsCache dcs,
+        ParameterOverrides overrides,
+        MemberFiles memberFiles,
+        FormerMembersFile formerMembers,
+        PromoteRequest promotion,
+        Observer observer,
+        Heartbeat heartbeat,
+        CommitWaitMonitor commitWaits,
+        Callbacks callbacks,
+        BooleanSupplier actionRuns,
+        AtomicBoolean joining) {
 
     LocalState next() {
-        LifecycleView.Status before = parts.lifecycle.status();
-        Optional<CommitWaitMonitor.Subject> confirmed = parts.commitWaits.confirmed();
-        Observation seen = parts.observer.observe(parts::isBusy);
-        parts.heartbeat.takeFallbackDatabase().ifPresent(parts.installation::useDatabase);
+        LifecycleView.Status before = lifecycle.status();
+        Optional<CommitWaitMonitor.Subject> confirmed = commitWaits.confirmed();
+        Observation seen = observer.observe(actionRuns);
+        heartbeat.takeFallbackDatabase().ifPresent(installation::useDatabase);
         Optional<PostgresStatus> status = seen.status().map(it -> confirmStandbys(it, confirmed));
         if (status.filter(PostgresStatus::streaming).isPresent()) {
-            parts.tracker.receiverStreams();
+            tracker.receiverStreams();
         }
-        joining &= seen.server() != Observation.Server.STOPPED;
+        if (seen.server() == Observation.Server.STOPPED) {
+            joining.set(false);
+        }
 
         // A running action reports the state itself.
         Optional<ObservedState> observed =
-                parts.isBusy() ? Optional.empty() : observed(seen, before.role());
+                actionRuns.getAsBoolean() ? Optional.empty() : observed(seen, before.role());
         if (observed.isPresent()
-                && parts.lifecycle.reportObserved(before, observed.get(), parts.dcs.paused())) {
+                && lifecycle.reportObserved(before, observed.get(), dcs.paused())) {
             followUp(observed.get(), before.role());
         }
-        parts.formerMembers.refresh(seen.directory().kind());
+        formerMembers.refresh(seen.directory().kind());
 
-        LifecycleView.Status now = parts.lifecycle.status();
+        LifecycleView.Status now = lifecycle.status();
         return new LocalState(
                 seen.directory().kind(),
                 seen.directory().problem().isEmpty() ? now.problem() : seen.directory().problem(),
@@ -59,20 +80,19 @@ final class StateTracker {
                 seen.control(),
                 seen.upstream(),
                 seen.standbyConfigured(),
-                parts.installation.pendingRestart(),
+                installation.pendingRestart(),
                 now.since(),
-                parts.memberFiles.unfinished().progress(),
+                memberFiles.unfinished().progress(),
                 status.filter(PostgresStatus::inRecovery).isPresent()
-                        ? new WalReceiverTimes(
-                                seen.walWrittenAt(), parts.tracker.receiverExitedAt())
+                        ? new WalReceiverTimes(seen.walWrittenAt(), tracker.receiverExitedAt())
                         : WalReceiverTimes.UNKNOWN);
     }
 
     /** Starts the checks of whether commits and logical consumers wait for the listed standbys. */
     private PostgresStatus confirmStandbys(
             PostgresStatus status, Optional<CommitWaitMonitor.Subject> confirmed) {
-        boolean consumersWait = parts.overrides.failoverSlots().confirm(status);
-        return parts.commitWaits.isEnforced(status, confirmed) && consumersWait
+        boolean consumersWait = overrides.failoverSlots().confirm(status);
+        return commitWaits.isEnforced(status, confirmed) && consumersWait
                 ? status.withEnforcedStandbys()
                 : status;
     }
@@ -97,27 +117,26 @@ final class StateTracker {
     }
 
     private ObservedState standby(Observation seen, Role role) {
-        if (role == Role.PROMOTED && parts.promotion.concernsRunningServer()) {
+        if (role == Role.PROMOTED && promotion.concernsRunningServer()) {
             return ObservedState.PROMOTING;
         }
-        return joining && seen.upstream().filter(Upstream::isOtherSite).isPresent()
+        return joining.get() && seen.upstream().filter(Upstream::isOtherSite).isPresent()
                 ? ObservedState.STANDBY_LEADER
                 : ObservedState.STANDBY;
     }
 
     private void followUp(ObservedState observed, Role before) {
         if (observed == ObservedState.PRIMARY && before == Role.PROMOTED) {
-            parts.promotion.forget();
+            promotion.forget();
         }
         switch (observed) {
-            case NO_DATA, NOT_RUNNING -> parts.memberFiles.unfinished().tell();
+            case NO_DATA, NOT_RUNNING -> memberFiles.unfinished().tell();
             case NOT_ACCEPTING_CONNECTIONS, PROMOTING -> {}
             case PRIMARY, STANDBY, STANDBY_LEADER -> {
-                if (joining) {
-                    parts.callbacks.call(Callbacks.Event.ON_START, parts.lifecycle.role());
-                    joining = false;
+                if (joining.getAndSet(false)) {
+                    callbacks.call(Callbacks.Event.ON_START, lifecycle.role());
                 }
-                parts.memberFiles.unfinished().outlived(parts::isBusy);
+                memberFiles.unfinished().outlived(actionRuns);
             }
         }
     }

@@ -75,11 +75,7 @@ public final class Cluster {
     }
 
     public void apply(Node node, Map<String, Object> document) {
-        node.ports()
-                .actions()
-                .apply(
-                        DynamicConfig.settings(new TreeMap<>(document)).settings(),
-                        Optional.of(view()));
+        node.apply(DynamicConfig.settings(new TreeMap<>(document)).settings(), Optional.of(view()));
     }
 
     private ClusterView view() {

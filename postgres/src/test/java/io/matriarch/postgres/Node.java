@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.Credentials;
+import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.WatchdogConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
@@ -26,8 +30,10 @@ import io.matriarch.postgres.lifecycle.GuardianProcess;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.LocalPostgresSetup;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.ServerParts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +58,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** One real member in a scratch directory, driven as the engine would. */
@@ -109,8 +115,13 @@ public final class Node implements AutoCloseable {
     public String connectHost = "127.0.0.1";
     public String database = "postgres";
 
-    /** The section in force under a dynamic document. */
-    public Function<Map<String, Object>, PostgresConfig> effective = document -> config();
+    /** The section postgresql in effect, unless {@link #section} is set. */
+    public Supplier<PostgresConfig> effective = this::config;
+
+    /**
+     * The section postgresql of a member's file, which the dynamic configuration is merged with.
+     */
+    public Map<String, Object> section = Map.of();
 
     public List<String> prefix = PREFIX;
     public Optional<String> prePromote = Optional.empty();
@@ -134,6 +145,8 @@ public final class Node implements AutoCloseable {
     public List<String> copyOptions = List.of("--checkpoint=fast", "--no-sync");
     public final Map<String, Map<String, Object>> copyMethods = new LinkedHashMap<>();
     final Lane lane = new Lane();
+    private EffectiveConfig applied;
+    private Optional<ClusterView> appliedView;
     public LocalPostgres postgres;
 
     public Node(Path base, String name) throws IOException {
@@ -164,7 +177,28 @@ public final class Node implements AutoCloseable {
 
     /** Like a new daemon over whatever is there. */
     public void open() {
-        postgres = new LocalPostgres(setup(), lane, events::add);
+        applied = startupConfig();
+        appliedView = Optional.empty();
+        postgres = new LocalPostgres(setup(), applied, lane, events::add);
+    }
+
+    public EffectiveConfig startupConfig() {
+        return EffectiveConfig.atStartup(local(), DynamicCache.read(data()));
+    }
+
+    private LocalConfig local() {
+        return ServerParts.local(
+                effective.get(), section, Optional.of(bootstrapConfig()), watchdog);
+    }
+
+    /** Like a cycle of the HA loop after a reload, with this node's fields as its file. */
+    public void apply(Settings settings, Optional<ClusterView> view) {
+        EffectiveConfig next = applied.next(local(), settings.document());
+        applied =
+                new EffectiveConfig(
+                        next.number(), next.local(), settings, next.postgresql(), false);
+        appliedView = view;
+        ports().actions().apply(applied, view);
     }
 
     /** Likewise, with the settings of the moment. */
@@ -181,12 +215,9 @@ public final class Node implements AutoCloseable {
         return new LocalPostgresSetup(
                 name,
                 "demo",
-                document -> effective.apply(document),
-                () -> Optional.of(bootstrapConfig()),
                 prefix,
                 Optional.of(home.resolve("server.log")),
-                Optional.of(GUARDIAN),
-                () -> watchdog);
+                Optional.of(GUARDIAN));
     }
 
     /** The newest that Debian's packages have installed, unless the environment names another. */
@@ -298,6 +329,10 @@ public final class Node implements AutoCloseable {
     }
 
     public ActionPort.Running begin(PostgresAction action, CompletableFuture<ActionResult> result) {
+        if (!applied.local().bootstrap().equals(Optional.of(bootstrapConfig()))
+                || !applied.local().watchdog().equals(watchdog)) {
+            apply(applied.settings(), appliedView);
+        }
         return ports().actions()
                 .start(
                         action,
@@ -323,7 +358,7 @@ public final class Node implements AutoCloseable {
     /** Bootstraps a primary whose logins are cheap; see {@link FastScram}. */
     public void bootstrap() {
         mustRun(new PostgresAction.Bootstrap());
-        PostgresConfig config = effective.apply(Map.of());
+        PostgresConfig config = applied.postgresql();
         try {
             sql(
                     FastScram.alterRole(config.superuser())

@@ -62,6 +62,37 @@ class RoutineDutiesTest {
     }
 
     @Test
+    void theOtherDutiesAreReportedAndRecover() throws Exception {
+        try (Node a = start(base)) {
+            List<Path> obstacles =
+                    List.of(
+                            a.home.resolve("data.external"),
+                            a.data().resolve("matriarch.reserve.1"));
+            for (Path obstacle : obstacles) {
+                Files.deleteIfExists(obstacle);
+                Files.createDirectory(obstacle);
+            }
+            a.database = "later";
+            a.parameters.put("work_mem", "5MB");
+            cluster.with("b");
+            await(() -> a.sql("SHOW work_mem").equals("5MB") && a.sql(SLOTS).equals("b"));
+            await(() -> faults().contains("could not reserve disk space"));
+            assertThat(faults())
+                    .contains(
+                            "could not check the WAL and tablespace directories: "
+                                    + obstacles.get(0))
+                    .contains("could not change the daemon's database", "\"later\" does not exist");
+
+            for (Path obstacle : obstacles) {
+                Files.delete(obstacle);
+            }
+            a.sql("CREATE DATABASE later");
+            await(() -> faults().isEmpty());
+            assertThat(a.ports().observation().connUrl()).get().asString().endsWith("/later");
+        }
+    }
+
+    @Test
     void pendingRestartsAndSlotsAreCheckedAgainWhenLoginsWork() throws Exception {
         try (Node a = start(base);
                 Connection open = a.connect();

@@ -2,14 +2,13 @@ package io.matriarch.benchmark.costs;
 
 import io.matriarch.daemon.wiring.DecisionLane;
 import io.matriarch.daemon.wiring.StoreLanes;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
-import io.matriarch.engine.model.Placement;
-import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.plugin.DcsProviders;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.Journal;
-import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresPorts;
@@ -23,7 +22,6 @@ import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -62,7 +60,8 @@ final class SimulatedMember implements AutoCloseable, ObservedDcs.Observer {
         this.lanes = new StoreLanes(dcs, cluster.scope(), lane);
         this.member =
                 new HaMember(
-                        options(),
+                        startupConfig(),
+                        () -> false,
                         lane,
                         lanes,
                         new PostgresPorts(postgres, postgres, postgres, postgres),
@@ -78,24 +77,21 @@ final class SimulatedMember implements AutoCloseable, ObservedDcs.Observer {
         return made;
     }
 
-    private MemberOptions.Source options() {
-        MemberOptions options =
-                new MemberOptions(
-                        name,
-                        cluster.scope().name(),
-                        "postgres://192.168.100.100:5432/postgres",
-                        "http://192.168.100.100:8008/patroni",
-                        Optional.empty(),
-                        Tags.NONE,
-                        Optional.of(Map.of()),
-                        true,
-                        false,
-                        false,
-                        false,
-                        List.of(),
-                        Map.of(),
-                        Placement.NONE);
-        return document -> options;
+    /** The backend is opened separately, so the DCS section has no effect. */
+    private EffectiveConfig startupConfig() {
+        String yaml =
+                """
+                name: '%s'
+                scope: '%s'
+                restapi: {listen: '192.168.100.100:8008'}
+                etcd3: {host: '127.0.0.1:2379'}
+                bootstrap: {dcs: {}}
+                postgresql: {listen: '192.168.100.100:5432', data_dir: /data, use_pg_rewind: true}
+                """
+                        .formatted(name, cluster.scope().name());
+        return EffectiveConfig.atStartup(
+                ConfigLoader.load(Optional.empty(), ConfigLoader.inline(yaml), false).config(),
+                Map.of());
     }
 
     private void hinted(Set<EntryKind> hint) {

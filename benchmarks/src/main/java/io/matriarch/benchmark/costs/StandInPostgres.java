@@ -1,5 +1,6 @@
 package io.matriarch.benchmark.costs;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
@@ -8,7 +9,6 @@ import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.Tags;
@@ -223,7 +223,7 @@ final class StandInPostgres implements ObservationPort, ActionPort, FencingPort,
     }
 
     @Override
-    public void apply(Settings settings, Optional<ClusterView> view) {
+    public void apply(EffectiveConfig config, Optional<ClusterView> view) {
         // There are no files to write.
     }
 

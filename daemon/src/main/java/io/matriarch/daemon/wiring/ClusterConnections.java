@@ -2,6 +2,7 @@ package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings;
@@ -51,13 +52,13 @@ class ClusterConnections implements ProcedureCluster {
     }
 
     @Override
-    public Settings settings() throws IOException {
+    public EffectiveConfig config() throws IOException {
         retry(
                 () ->
                         member.report().lastView().isPresent()
                                 ? Optional.empty()
                                 : Optional.of("the HA loop has not read the DCS"));
-        return member.report().settings();
+        return member.config();
     }
 
     @Override

@@ -1,25 +1,34 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.ServerDiagnostics;
+import io.matriarch.engine.shell.HaMember;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the problem checks to the local PostgreSQL, the poolers and the DCS. */
 final class DaemonDiagnostics implements DiagnosticsPort {
+    private static final Logger LOG = LoggerFactory.getLogger(DaemonDiagnostics.class);
+
     private final LocalPostgres postgres;
     private final PeerPort peers;
     private final LocalFile local;
+    private final HaMember member;
     private final Supplier<List<Fault>> poolers;
     private final CertificateMonitor certificates;
     private final DcsProbe probe;
@@ -32,6 +41,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
             PeerPort peers,
             Dcs dcs,
             LocalFile local,
+            HaMember member,
             Supplier<List<Fault>> poolers,
             CertificateMonitor certificates,
             Ticker ticker) {
@@ -40,6 +50,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         this.postgres = postgres;
         this.peers = peers;
         this.local = local;
+        this.member = member;
         this.poolers = poolers;
         this.certificates = certificates;
         this.probe = new DcsProbe(dcs, embedded, ticker);
@@ -58,11 +69,24 @@ final class DaemonDiagnostics implements DiagnosticsPort {
     @Override
     public void diagnoseServer(Consumer<ServerDiagnostics> to) {
         List<Fault> faults = new ArrayList<>(poolers.get());
-        faults.addAll(certificates.poll(local.tlsFiles()));
+        faults.addAll(certificates.poll(tlsFiles()));
         local.reloadError()
                 .map(place -> "error in the configuration: " + place)
                 .ifPresent(error -> faults.add(Fault.of(Fault.Kind.MEMBER_FILE, error)));
+        member.configError()
+                .ifPresent(error -> faults.add(Fault.of(Fault.Kind.DYNAMIC_CONFIG, error)));
         postgres.diagnose(raftDirectory, server -> to.accept(server.plus(faults)));
+    }
+
+    private List<TlsFileSet> tlsFiles() {
+        EffectiveConfig config = member.config();
+        try {
+            return TlsFileSet.of(config.local(), config.postgresql());
+        } catch (InvalidPathException | DcsException.Misconfigured e) {
+            // The component that uses the setting reports it. The HA loop must go on.
+            LOG.debug("could not list the TLS files", e);
+            return List.of();
+        }
     }
 
     @Override

@@ -1,14 +1,11 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -84,16 +81,11 @@ record HostSize(long memory, long walDisk) {
                 "max_slot_wal_keep_size", size(Math.min(walDisk / 4, MB * MB), 1024));
     }
 
-    /** The parameters that differ from those of another size, as {@code name = new (was old)}. */
-    List<String> changesSince(HostSize before) {
-        Map<String, Object> old = before.parameters();
-        return parameters().entrySet().stream()
-                .filter(it -> !it.getValue().equals(old.get(it.getKey())))
-                .map(
-                        it ->
-                                "%s = %s (was %s)"
-                                        .formatted(
-                                                it.getKey(), it.getValue(), old.get(it.getKey())))
+    /** The parameters that both have with different values, as {@code name = new (was old)}. */
+    static List<String> changes(Map<String, Object> old, Map<String, Object> next) {
+        return next.keySet().stream()
+                .filter(name -> old.containsKey(name) && !old.get(name).equals(next.get(name)))
+                .map(name -> "%s = %s (was %s)".formatted(name, next.get(name), old.get(name)))
                 .sorted()
                 .toList();
     }
@@ -101,19 +93,5 @@ record HostSize(long memory, long walDisk) {
     /** A multiple of the step, so that a small change of the memory causes no pending restart. */
     private static String size(long bytes, int stepInMb) {
         return Math.max(1, bytes / MB / stepInMb) * stepInMb + "MB";
-    }
-
-    /** The dynamic configuration with these parameters as defaults. */
-    Map<String, Object> below(Map<String, Object> dynamic) {
-        Map<String, Object> postgresql = section(dynamic.get("postgresql"));
-        Map<String, Object> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        all.putAll(section(postgresql.get("parameters")));
-        Map<String, Object> missing = new TreeMap<>(parameters());
-        missing.keySet().removeIf(name -> all.get(name) != null);
-        return DynamicConfig.patch(dynamic, Map.of("postgresql", Map.of("parameters", missing)));
-    }
-
-    private static Map<String, Object> section(Object value) {
-        return value instanceof Map<?, ?> map ? Json.keyed(map) : Map.of();
     }
 }

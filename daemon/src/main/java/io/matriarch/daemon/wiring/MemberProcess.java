@@ -6,12 +6,10 @@ import io.matriarch.daemon.logging.JournalFile;
 import io.matriarch.daemon.logging.Logs;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Product;
-import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.LocalConfig;
-import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.metrics.MemberMetrics;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.plugin.DcsProviders;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.PeerProbe;
@@ -21,11 +19,11 @@ import io.matriarch.engine.shell.HaMember;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.lifecycle.StartupGuard;
 import io.matriarch.postgres.pooler.Poolers;
+import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.LocalPostgresSetup;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
-import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Ticker;
 import java.io.IOException;
@@ -40,12 +38,12 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +73,9 @@ public final class MemberProcess {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final CertificateMonitor certificates = new CertificateMonitor(this::reloadTls);
     private volatile RestClient client;
+
+    /** That of the startup until the HA loop exists, which then owns it. */
+    private volatile Supplier<EffectiveConfig> effective;
 
     /** For the status page and the problem checks, which must not delay an election's requests. */
     private volatile RestClient diagnosticClient;
@@ -110,9 +111,7 @@ public final class MemberProcess {
      */
     public int run() throws StartFailure {
         // Checked before this daemon starts a guardian of its own.
-        boolean guarded =
-                serverRuns()
-                        && StartupGuard.hasGuardian(Path.of(local.postgresql(Map.of()).dataDir()));
+        boolean guarded = serverRuns() && StartupGuard.hasGuardian(local.dataDirectory());
         try {
             return runOpened();
         } catch (IllegalArgumentException e) {
@@ -132,29 +131,46 @@ public final class MemberProcess {
             LOG.warn(
                     "PostgreSQL keeps running in {} without this daemon; unless another daemon"
                             + " manages it, it will not be stopped when another member becomes primary",
-                    local.postgresql(Map.of()).dataDir());
+                    local.dataDirectory());
         }
     }
 
     private int runOpened() throws StartFailure {
         LocalConfig config = local.config();
         LOG.info("starting Matriarch {} as member {}", Product.version(), config.name());
+        EffectiveConfig first =
+                EffectiveConfig.atStartup(config, DynamicCache.read(local.dataDirectory()));
+        effective = () -> first;
         RestAddress.check(local.restapi());
         DecisionLane decision = new DecisionLane();
         // Closed last: it waits for the next primary, and by then this member must be out of the
         // way.
         Poolers poolers =
-                closing(new Poolers(local::postgresql, decision::execute, this::mayBePaused));
+                closing(
+                        new Poolers(
+                                () -> effective.get().postgresql(),
+                                decision::execute,
+                                this::mayBePaused));
         closing(decision);
         Relay relay = new Relay();
-        LocalPostgres postgres = closing(LocalServer.of(local, guardian, decision, relay)).port();
+        LocalPostgresSetup setup =
+                new LocalPostgresSetup(
+                        config.name(),
+                        config.scope().name(),
+                        List.of(),
+                        Optional.empty(),
+                        guardian);
         // Before anything that takes time: a server may run whose lease is about to end.
-        postgres.guardInherited();
-        Settings first =
-                DynamicConfig.atStartup(
-                        config.bootstrap().map(BootstrapConfig::dcs).orElse(Map.of()),
-                        postgres.ports().files().rememberedConfiguration());
-        Dcs backend = providers.open(store(config, first, decision), relay);
+        LocalPostgres postgres = closing(new LocalPostgres(setup, first, decision, relay));
+        Dcs backend =
+                providers.open(
+                        new DcsConfig(
+                                config.scope(),
+                                Optional.of(config.name()),
+                                config.dcs(),
+                                first.settings().dcsTiming(),
+                                decision),
+                        relay);
         Predicate<String> isOtherDaemon = url -> isDuplicate(config, url);
         NameCheckedDcs dcs =
                 new NameCheckedDcs(backend, config.name(), isOtherDaemon, serverRuns());
@@ -165,8 +181,7 @@ public final class MemberProcess {
         // After the DCS, because the leader's lease may depend on the Raft voter of this daemon.
         openClients();
         reloadable(new StoreSection(dcs::reload, config.dcs()));
-        ClusterStore store =
-                new ClusterStore(dcs, config.scope(), decision, () -> retryTimeout(first));
+        ClusterStore store = new ClusterStore(dcs, config.scope(), decision, this::retryTimeout);
         return stopped.getCount() == 0
                 ? 0
                 : serve(decision, relay, postgres, new Backend(dcs, shutdown, store), poolers);
@@ -212,7 +227,7 @@ public final class MemberProcess {
 
     /** By its lock file; the member itself looks closer. */
     private boolean serverRuns() {
-        Path lock = Path.of(local.postgresql(Map.of()).dataDir()).resolve("postmaster.pid");
+        Path lock = local.dataDirectory().resolve("postmaster.pid");
         try (Stream<String> lines = Files.lines(lock, StandardCharsets.ISO_8859_1)) {
             return lines.findFirst()
                     .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.trim())))
@@ -242,12 +257,14 @@ public final class MemberProcess {
         GatedDcs gate = new GatedDcs(metrics.store());
         HaMember member =
                 new HaMember(
-                        local.pausedWhile(postgres.procedures()::isHeld),
+                        effective.get(),
+                        postgres.procedures()::isHeld,
                         decision,
                         gate,
                         postgres.ports(),
                         peers,
                         openJournal(postgres));
+        effective = member::config;
         metrics.problems(member::problems);
         poolers.configure(config.poolers());
         member.usePoolers(poolers, poolers);
@@ -293,6 +310,9 @@ public final class MemberProcess {
         member.start();
         synchronized (this) {
             running = Optional.of(parts);
+            if (member.config().local() != local.config()) { // A reload during the startup
+                member.reload(local.config());
+            }
             if (stopped.getCount() == 0) {
                 end(parts);
             }
@@ -312,6 +332,7 @@ public final class MemberProcess {
                 new PeerProbe(decision, () -> diagnosticClient),
                 dcs,
                 local,
+                parts.member(),
                 () -> parts.poolers().faults(parts.member().report()),
                 certificates,
                 decision);
@@ -337,7 +358,7 @@ public final class MemberProcess {
     }
 
     private JournalFile openJournal(LocalPostgres postgres) {
-        Path data = Path.of(local.postgresql(Map.of()).dataDir());
+        Path data = local.dataDirectory();
         JournalFile journal =
                 closing(new JournalFile(data, local.config().log().directory().map(Path::of)));
         if (!serverRuns()) {
@@ -376,19 +397,9 @@ public final class MemberProcess {
         }
     }
 
-    private static DcsConfig store(LocalConfig config, Settings first, DecisionLane decision) {
-        return new DcsConfig(
-                config.scope(),
-                Optional.of(config.name()),
-                config.dcs(),
-                new DcsSettings(first.ttl(), first.loopWait(), first.retryTimeout()),
-                decision);
-    }
-
     /** A server that runs already has to be looked after soon, whatever becomes of the store. */
-    private Duration retryTimeout(Settings first) {
-        Duration configured =
-                running.map(r -> r.member().report().settings()).orElse(first).retryTimeout();
+    private Duration retryTimeout() {
+        Duration configured = effective.get().settings().retryTimeout();
         if (joined) {
             return configured;
         }
@@ -458,7 +469,7 @@ public final class MemberProcess {
                 r -> {
                     r.rest().reload(local.restapi());
                     r.poolers().configure(local.config().poolers());
-                    r.member().reload();
+                    r.member().reload(local.config());
                     if (stopped.getCount() > 0) {
                         manager.reloaded();
                     }
@@ -473,7 +484,7 @@ public final class MemberProcess {
         switch (purpose) {
             case REST_SERVER -> running.ifPresent(r -> r.rest().reload(local.restapi()));
             case REST_CLIENT -> openClients();
-            case POSTGRES -> running.ifPresent(r -> r.member().reload());
+            case POSTGRES -> running.ifPresent(r -> r.member().reload(local.config()));
             case RAFT -> LOG.debug("embedded Raft loads its TLS files at the next connection");
         }
     }
@@ -492,32 +503,6 @@ public final class MemberProcess {
                 // The end of the process: one thing that does not close must not keep the others.
                 LOG.warn("could not release a resource during shutdown", e);
             }
-        }
-    }
-
-    /** The local server, with an end that the others have too. */
-    private record LocalServer(LocalPostgres port) implements AutoCloseable {
-        static LocalServer of(
-                LocalFile local, Optional<Path> guardian, DecisionLane decision, Relay relay) {
-            LocalConfig config = local.config();
-            return new LocalServer(
-                    new LocalPostgres(
-                            new LocalPostgresSetup(
-                                    config.name(),
-                                    config.scope().name(),
-                                    local::postgresql,
-                                    local::bootstrap,
-                                    List.of(),
-                                    Optional.empty(),
-                                    guardian,
-                                    local::watchdog),
-                            decision,
-                            relay));
-        }
-
-        @Override
-        public void close() {
-            port.close();
         }
     }
 }

@@ -2,8 +2,6 @@ package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.logging.Logs;
 import io.matriarch.engine.config.LocalConfig;
-import io.matriarch.engine.config.dynamic.DynamicConfig;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.plugin.DcsProviders;
 import io.matriarch.engine.rest.RestClient;
 import io.matriarch.engine.rest.Unreachable;
@@ -183,14 +181,12 @@ public final class TrainingRun {
             int port = etcd.getLocalPort();
             LocalConfig config =
                     configure(port, "etcd3: {host: '127.0.0.1:" + port + "'}").config();
-            Settings settings = DynamicConfig.settings(Map.of()).settings();
             DcsConfig dcsConfig =
                     new DcsConfig(
                             config.scope(),
                             Optional.of(config.name()),
                             config.dcs(),
-                            new DcsSettings(
-                                    settings.ttl(), settings.loopWait(), settings.retryTimeout()),
+                            DcsSettings.defaults(),
                             System::nanoTime);
             try (Dcs dcs = providers.open(dcsConfig, changed -> {})) {
                 Threads.named("training").newThread(() -> read(dcs, config.scope(), etcd)).start();

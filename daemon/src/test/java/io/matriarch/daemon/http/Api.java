@@ -126,7 +126,7 @@ final class Api implements AutoCloseable {
                                                 ? List.of("work_mem is refused: no")
                                                 : List.of(),
                                 checks,
-                                member::reload,
+                                () -> member.asked.add("reload"),
                                 Ticker.system(),
                                 Clock.systemUTC(),
                                 new MemberMetrics(lane, lanes)),

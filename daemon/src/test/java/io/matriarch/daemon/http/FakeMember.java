@@ -1,5 +1,7 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.config.LocalConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
@@ -14,6 +16,8 @@ import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.Insight;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
+import io.matriarch.engine.port.MemberControl.Reply;
+import io.matriarch.engine.port.MemberControl.RestartOrder;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PostgresStatus;
@@ -128,8 +132,13 @@ final class FakeMember implements MemberControl {
     }
 
     @Override
-    public void reload() {
-        asked.add("reload");
+    public EffectiveConfig config() {
+        throw new UnsupportedOperationException("the REST API does not read it");
+    }
+
+    @Override
+    public void reload(LocalConfig local) {
+        throw new UnsupportedOperationException("the REST API asks the daemon to read its file");
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.matriarch.daemon.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.config.dynamic.ConfigText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,16 +52,9 @@ class HostSizeTest {
     @Test
     void aChangeNamesTheParametersThatDiffer() {
         assertThat(
-                        new HostSize(8L << 30, 6L << 30)
-                                .changesSince(new HostSize(8L << 30, 250L << 30)))
+                        HostSize.changes(
+                                new HostSize(8L << 30, 250L << 30).parameters(),
+                                new HostSize(8L << 30, 6L << 30).parameters()))
                 .containsExactly("max_slot_wal_keep_size = 1024MB (was 63488MB)");
-    }
-
-    @Test
-    void theOperatorsParametersWin() {
-        Map<String, Object> dynamic =
-                Map.of("postgresql", Map.of("parameters", Map.of("Shared_Buffers", "1GB")));
-        assertThat(ConfigText.flat(new HostSize(64L << 30, 100L << 30).below(dynamic)).values())
-                .containsExactlyInAnyOrder("1GB", "49152MB", "1024MB", "25600MB");
     }
 }

@@ -2,16 +2,21 @@ package io.matriarch.daemon.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.config.dynamic.PostgresSettings;
 import io.matriarch.engine.plugin.DcsProviders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A file that was edited, as a running daemon takes it. */
 class ReloadTest {
@@ -84,17 +89,55 @@ class ReloadTest {
         assertThat(local.config().scope().name()).isEqualTo("batman");
         Map<String, Object> parameters = Map.of("work_mem", "9MB", "random_page_cost", "2");
         assertThat(
-                        local.postgresql(Map.of("postgresql", Map.of("parameters", parameters)))
+                        PostgresSettings.effective(
+                                        local.config(),
+                                        Map.of("postgresql", Map.of("parameters", parameters)))
                                 .parameters())
                 .containsEntry("work_mem", "5MB")
                 .containsEntry("random_page_cost", "2");
     }
 
     @Test
+    void theOperatorsParametersWinOverAutoTune() throws IOException {
+        Files.writeString(file, "  auto_tune: true\n", StandardOpenOption.APPEND);
+        local.reload();
+        Map<String, Object> dynamic =
+                Map.of("postgresql", Map.of("parameters", Map.of("Shared_Buffers", "77MB")));
+        assertThat(PostgresSettings.effective(local.config(), dynamic).parameters())
+                .containsKey("effective_cache_size")
+                .extractingFromEntries(
+                        it -> it.getKey().equalsIgnoreCase("shared_buffers") ? it.getValue() : "")
+                .containsOnly("77MB", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"18, '', 64", "19, '', 128", "19, 'Max_Locks_Per_Transaction: 70', 70"})
+    void aBootstrapPublishesTheLockTableSizeWithWhichItStarts(
+            String major, String explicit, String expected) throws IOException {
+        Files.writeString(
+                Files.createDirectory(folder.resolve("data")).resolve("PG_VERSION"), major);
+        Files.writeString(
+                file,
+                "bootstrap: {dcs: {postgresql: {parameters: {" + explicit + "}}}}",
+                StandardOpenOption.APPEND);
+        local.reload();
+        assertThat(EffectiveConfig.atStartup(local.config(), Map.of()).postgresql().parameters())
+                .containsEntry("max_locks_per_transaction", expected);
+        assertThat(
+                        local.config()
+                                .bootstrap()
+                                .orElseThrow()
+                                .dcs()
+                                .toString()
+                                .contains("=" + expected))
+                .isEqualTo(major.equals("19"));
+    }
+
+    @Test
     void aDataDirectoryDoesNotMoveUnderItsServer() throws IOException {
         Files.writeString(file, Files.readString(file).replace("/data\n", "/elsewhere\n"));
         local.reload();
-        assertThat(local.postgresql(Map.of()).dataDir()).endsWith("/data");
+        assertThat(local.dataDirectory().toString()).endsWith("/data");
         assertThat(heard.lines())
                 .singleElement()
                 .asString()

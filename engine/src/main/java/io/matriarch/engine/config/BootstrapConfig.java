@@ -27,6 +27,10 @@ public record BootstrapConfig(
     private static final String RECOVERY = "recovery_conf";
     private static final String KEEP = "keep_existing_recovery_conf";
 
+    public BootstrapConfig withDcs(Map<String, Object> other) {
+        return new BootstrapConfig(other, method, methodSection, initdb, pgHba, postBootstrap);
+    }
+
     /** Whether a command of the operator's makes the data directory, and not initdb. */
     public boolean custom() {
         return !method.equals("initdb") && methodSection.containsKey("command");

@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param poolers absent if none is listed
  * @param restore absent without that section
  * @param site the availability zone or data center of the member
+ * @param tunedParameters the defaults of {@code postgresql.auto_tune} for this host
  */
 public record LocalConfig(
         String name,
@@ -44,7 +45,8 @@ public record LocalConfig(
         Map<String, Object> postgresqlSection,
         Optional<PoolersConfig> poolers,
         Optional<RestoreConfig> restore,
-        Optional<String> site) {
+        Optional<String> site,
+        Map<String, Object> tunedParameters) {
     public LocalConfig {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(scope, "scope");
@@ -77,7 +79,35 @@ public record LocalConfig(
                 Map.of(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
+    }
+
+    /**
+     * This configuration as a running daemon uses it.
+     *
+     * @param first the one that the daemon has started with, whose name, scope and site stay
+     * @param completed the section {@code bootstrap} with the defaults for the installed version
+     * @param tuned see {@link #tunedParameters}
+     */
+    public LocalConfig inDaemonOf(
+            LocalConfig first, Optional<BootstrapConfig> completed, Map<String, Object> tuned) {
+        return new LocalConfig(
+                first.name,
+                first.scope,
+                restapi,
+                ctl,
+                dcs,
+                completed,
+                postgresql,
+                tags,
+                watchdog,
+                log,
+                postgresqlSection,
+                poolers,
+                restore,
+                first.site,
+                tuned);
     }
 
     /** Names only; sections may hold secrets. */

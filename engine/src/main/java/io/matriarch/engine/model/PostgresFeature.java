@@ -72,6 +72,8 @@ public enum PostgresFeature {
     WAL_WIDE_STATISTICS_IDS(18),
     /** {@code CHECKPOINT (FLUSH_UNLOGGED)}. */
     CHECKPOINT_FLUSH_UNLOGGED(19),
+    /** {@code max_locks_per_transaction} must be twice as high for the same number of locks. */
+    DOUBLED_LOCK_SETTING(19),
     /** {@code pg_hosts.conf}, and the parameter {@code hosts_file}. */
     HOSTS_FILE(19);
 

@@ -1,5 +1,6 @@
 package io.matriarch.engine.model;
 
+import io.matriarch.spi.DcsSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -88,6 +89,11 @@ public record Settings(
     /** The same without maintenance mode. */
     public Settings resumed() {
         return withPause(false);
+    }
+
+    /** The times that a DCS backend needs. */
+    public DcsSettings dcsTiming() {
+        return new DcsSettings(ttl, loopWait, retryTimeout);
     }
 
     /** The same with maintenance mode on or off. The document stays as it is. */

@@ -1,7 +1,7 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,10 +15,11 @@ public interface ActionPort {
     void checkpoint(Consumer<Boolean> done);
 
     /**
-     * Applies the dynamic configuration: the parameters and the authentication rules. Then it
-     * carries out what the package {@code replication} decides about slots and a stalled standby.
+     * Applies the configuration: the parameters and the authentication rules. Then it carries out
+     * what the package {@code replication} decides about slots and a stalled standby. An action
+     * that runs keeps the configuration with which it has begun.
      */
-    void apply(Settings settings, Optional<ClusterView> view);
+    void apply(EffectiveConfig config, Optional<ClusterView> view);
 
     /**
      * The next {@link #apply} reloads the server even if no configuration file has changed. A file

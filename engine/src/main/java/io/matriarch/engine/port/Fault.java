@@ -28,6 +28,7 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         MISSING_SLOT,
         SERVER_FILE,
         MEMBER_FILE,
+        DYNAMIC_CONFIG,
         FAILING_DUTY,
         SOME_POOLERS,
         ALL_POOLERS

@@ -1,5 +1,7 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.engine.config.LocalConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ScheduledRestart;
 import java.time.Duration;
@@ -19,8 +21,11 @@ public interface MemberControl {
     /** Starts a cycle now, because the caller changed something in the store. */
     void wake();
 
-    /** Re-reads the local configuration and starts a cycle. */
-    void reload();
+    /** The configuration in effect; never blocks. */
+    EffectiveConfig config();
+
+    /** Merges a local configuration that was read again, and reloads PostgreSQL. */
+    void reload(LocalConfig local);
 
     /** See {@link ObservationPort#appliedConfig}. */
     default Optional<Map<String, Object>> appliedConfig() {

@@ -5,7 +5,6 @@ import io.matriarch.engine.model.Tags;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * What the local configuration, merged with the dynamic one, says to the engine.
@@ -40,37 +39,4 @@ public record MemberOptions(
         boolean copiesWithoutLeader,
         List<String> unkept,
         Map<String, String> configuredMembers,
-        Placement placement) {
-    /** Makes the options anew for each dynamic document, and after a reload of the local one. */
-    @FunctionalInterface
-    public interface Source {
-        /**
-         * @param document the dynamic configuration
-         */
-        MemberOptions options(Map<String, Object> document);
-
-        /** Whether this member is in maintenance mode whatever the DCS says. Never blocks. */
-        default boolean forcesPause() {
-            return false;
-        }
-
-        /**
-         * These options, for an HA loop that is in maintenance mode while a procedure holds the
-         * member.
-         */
-        default Source pausedWhile(BooleanSupplier held) {
-            Source configured = this;
-            return new Source() {
-                @Override
-                public MemberOptions options(Map<String, Object> document) {
-                    return configured.options(document);
-                }
-
-                @Override
-                public boolean forcesPause() {
-                    return held.getAsBoolean();
-                }
-            };
-        }
-    }
-}
+        Placement placement) {}

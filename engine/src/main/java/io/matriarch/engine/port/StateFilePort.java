@@ -63,9 +63,4 @@ public interface StateFilePort {
     default Map<String, String> inheritedFailsafe() {
         return Map.of();
     }
-
-    /** The last dynamic configuration of an earlier daemon; empty if it is unknown. */
-    default Map<String, Object> rememberedConfiguration() {
-        return Map.of();
-    }
 }

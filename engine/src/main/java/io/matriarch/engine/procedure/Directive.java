@@ -1,6 +1,7 @@
 package io.matriarch.engine.procedure;
 
 import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.RestoreTestResult;
 import java.util.Map;
@@ -28,14 +29,16 @@ public sealed interface Directive {
      * @param run empty removes the run
      * @param pause turns maintenance mode on or off in the same write
      * @param restoreTest is recorded in the same write
+     * @param patch is merged into the other settings in the same write
      */
     record Write(
             Optional<MaintenanceRun> run,
             Optional<Boolean> pause,
-            Optional<RestoreTestResult> restoreTest)
+            Optional<RestoreTestResult> restoreTest,
+            Map<String, Object> patch)
             implements Directive {
         public Write(Optional<MaintenanceRun> run, Optional<Boolean> pause) {
-            this(run, pause, Optional.empty());
+            this(run, pause, Optional.empty(), Map.of());
         }
 
         public static Write of(MaintenanceRun run) {
@@ -43,16 +46,21 @@ public sealed interface Directive {
         }
 
         public Write pausing(boolean on) {
-            return new Write(run, Optional.of(on), restoreTest);
+            return new Write(run, Optional.of(on), restoreTest, patch);
         }
 
         public Write recording(RestoreTestResult result) {
-            return new Write(run, pause, Optional.of(result));
+            return new Write(run, pause, Optional.of(result), patch);
+        }
+
+        public Write patching(Map<String, Object> settings) {
+            return new Write(run, pause, restoreTest, settings);
         }
 
         /** The dynamic configuration after this write. */
         public Map<String, Object> applyTo(Map<String, Object> config) {
-            Map<String, Object> changed = MaintenanceRunCodec.write(config, run);
+            Map<String, Object> changed =
+                    MaintenanceRunCodec.write(DynamicConfig.patch(config, patch), run);
             pause.ifPresent(on -> changed.compute("pause", (key, old) -> on ? true : null));
             restoreTest.ifPresent(result -> changed.put(RestoreTestResult.KEY, result.toJson()));
             return changed;

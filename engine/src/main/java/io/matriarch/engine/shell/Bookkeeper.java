@@ -71,7 +71,9 @@ final class Bookkeeper {
     }
 
     void viewed(ClusterView view) {
-        view.config().ifPresentOrElse(configuration::see, () -> configuration.seeMissing(view));
+        view.config()
+                .ifPresentOrElse(
+                        configuration::setDynamic, () -> configuration.reportUnreadable(view));
         retained.see(view, configuration.settings(), scheduler.nanos());
         history.viewed(view);
         if (!view.isUnlocked()) {
@@ -120,7 +122,7 @@ final class Bookkeeper {
         Optional<ClusterView> view = failsafeSlots.isEmpty() ? s.view() : s.view().or(s::lastView);
         if (view.isPresent()) {
             ClusterView shown = withFailsafeSlots(retained.shownTo(s.me().name(), view.get()));
-            postgres.actions().apply(configuration.settings(), Optional.of(shown));
+            postgres.actions().apply(configuration.current(), Optional.of(shown));
         }
     }
 

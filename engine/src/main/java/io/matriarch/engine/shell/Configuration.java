@@ -1,10 +1,14 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.config.BootstrapConfig;
+import io.matriarch.engine.config.LocalConfig;
+import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.dynamic.ConfigChange;
-import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.StorePort;
@@ -14,136 +18,165 @@ import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings in force. A document that cannot be used as a whole is not used at all: the last
- * good one stays. A missing one changes nothing, so that a wiped store does not end maintenance
- * mode.
+ * Owns the {@link EffectiveConfig}, and merges it once for each change of the member's file or of
+ * the dynamic configuration. An invalid dynamic configuration is rejected as a whole. A missing one
+ * changes nothing, so that a wiped DCS does not end maintenance mode.
+ *
+ * <p>Runs on the loop's thread. Any thread may call {@link #current} and {@link #error}.
  */
 final class Configuration {
     private static final Logger LOG = LoggerFactory.getLogger(Configuration.class);
 
-    /** Whether the store backend works with the timing in force. */
-    private enum Timing {
-        TAKEN,
-        BEING_TOLD,
-        NOT_TAKEN
-    }
-
-    private final MemberOptions.Source source;
-    private final StorePort store;
-    private final Consumer<Duration> ttlChanges;
-    private Settings settings;
+    private final BooleanSupplier forcesPause;
+    private final StorePort dcs;
+    private final Consumer<Duration> onTtl;
+    private final Placement placement;
+    private volatile EffectiveConfig current;
+    private volatile Optional<String> error = Optional.empty();
     private MemberOptions options;
-    private Optional<Map<String, Object>> tried = Optional.empty();
-    private Optional<Version> unreadable = Optional.empty();
-    private Timing timing = Timing.TAKEN;
 
-    /** What the store backend was opened with, or told since. */
-    private DcsSettings told;
+    /** The newest inputs, which may have been rejected. */
+    private LocalConfig local;
+
+    private Optional<Map<String, Object>> dynamic = Optional.empty();
+    private Optional<Version> unreadable = Optional.empty();
+
+    /** What the DCS client was opened with, or has been sent since. */
+    private DcsSettings sentTiming;
+
+    private boolean timingFailed;
 
     /**
-     * @param remembered what an earlier process had in force; until the store answers that is more
-     *     likely to be true than what the cluster was founded with
+     * @param onTtl receives a new ttl before the DCS does
      */
     Configuration(
-            MemberOptions.Source source,
-            StorePort store,
-            Consumer<Duration> ttlChanges,
-            Map<String, Object> remembered) {
-        this.source = source;
-        this.store = store;
-        this.ttlChanges = ttlChanges;
-        this.options = source.options(Map.of());
-        this.settings = DynamicConfig.atStartup(options.bootstrap().orElse(Map.of()), remembered);
-        this.told = timing(settings);
-        if (!remembered.isEmpty()) {
-            recall(remembered);
-        }
+            EffectiveConfig first,
+            BooleanSupplier forcesPause,
+            StorePort dcs,
+            Consumer<Duration> onTtl) {
+        this.forcesPause = forcesPause;
+        this.dcs = dcs;
+        this.onTtl = onTtl;
+        local = first.local();
+        boolean mayVote = local.site().isPresent() && local.dcs().name().equals("raft");
+        placement =
+                new Placement(
+                        local.site(), mayVote ? local.dcs().text("self_addr") : Optional.empty());
+        sentTiming = first.settings().dcsTiming();
+        use(first);
     }
 
-    private void recall(Map<String, Object> remembered) {
-        try {
-            DynamicConfig.settings(remembered); // Throws if the timing is invalid.
-            options = source.options(remembered);
-        } catch (ConfigException e) {
-            LOG.warn(
-                    "ignoring the dynamic configuration saved in the data directory: {}",
-                    e.getMessage());
-        }
-    }
-
-    private static DcsSettings timing(Settings settings) {
-        return new DcsSettings(settings.ttl(), settings.loopWait(), settings.retryTimeout());
+    EffectiveConfig current() {
+        return forcesPause.getAsBoolean() ? current.paused() : current;
     }
 
     Settings settings() {
-        return source.forcesPause() ? settings.withPause(true) : settings;
+        return current().settings();
     }
 
     MemberOptions options() {
         return options;
     }
 
-    void reload() {
-        options = source.options(settings.document());
+    /** Why the newest inputs are not in effect. */
+    Optional<String> error() {
+        return error;
     }
 
-    void see(Map<String, Object> document) {
-        if (tried.filter(document::equals).isPresent()) {
-            if (timing == Timing.NOT_TAKEN) {
-                reconfigureStore();
-            }
-            return;
-        }
-        tried = Optional.of(document);
-        try {
-            DynamicConfig.Adjusted adjusted = DynamicConfig.settings(document);
-            MemberOptions next = source.options(document);
-            ConfigChange.warnings(document).forEach(LOG::warn);
-            apply(adjusted.settings());
-            options = next;
-        } catch (ConfigException e) {
-            LOG.error(
-                    "Exception when setting dynamic_configuration: {}; the last valid configuration stays in effect",
-                    e.getMessage());
+    /** The member's file has been read again. */
+    void setLocal(LocalConfig next) {
+        local = next;
+        merge();
+    }
+
+    /** Call after each read of the DCS that has found a dynamic configuration. */
+    void setDynamic(Map<String, Object> document) {
+        if (dynamic.filter(document::equals).isEmpty()) {
+            dynamic = Optional.of(document);
+            merge();
+        } else if (timingFailed) {
+            sendTiming();
         }
     }
 
     /** Logs once for each version of a config key that exists but cannot be read. */
-    void seeMissing(ClusterView view) {
+    void reportUnreadable(ClusterView view) {
         if (!view.configVersion().equals(unreadable)) {
             unreadable = view.configVersion();
             ClusterCodec.configProblem(view.snapshot()).ifPresent(LOG::error);
         }
     }
 
-    private void apply(Settings next) {
-        settings = next;
-        if (!timing(next).equals(told)) {
-            reconfigureStore();
+    private void merge() {
+        error = Optional.empty();
+        if (dynamic.isPresent() && tryToUse(() -> current.next(local, dynamic.get()))) {
+            ConfigChange.warnings(dynamic.get()).forEach(LOG::warn);
+        } else if (local != current.local() || dynamic.isEmpty()) {
+            tryToUse(() -> current.next(local));
         }
     }
 
-    private void reconfigureStore() {
-        DcsSettings next = timing(settings);
-        told = next;
-        // Each time it is told: proofs since the last time are as long as before.
-        ttlChanges.accept(next.ttl());
-        timing = Timing.BEING_TOLD;
-        store.submit(
+    private boolean tryToUse(Supplier<EffectiveConfig> next) {
+        try {
+            use(next.get());
+            return true;
+        } catch (ConfigException e) {
+            error = Optional.of(e.getMessage());
+            LOG.error(
+                    "Exception when setting dynamic_configuration: {}; the last valid configuration stays in effect",
+                    e.getMessage());
+            return false;
+        }
+    }
+
+    private void use(EffectiveConfig next) {
+        LocalConfig own = next.local();
+        PostgresConfig postgres = next.postgresql();
+        options =
+                new MemberOptions(
+                        own.name(),
+                        own.scope().name(),
+                        postgres.connUrl(),
+                        own.restapi().orElseThrow().apiUrl(),
+                        postgres.proxyUrl(),
+                        own.tags(),
+                        own.bootstrap().map(BootstrapConfig::dcs),
+                        postgres.usePgRewind(),
+                        postgres.removeOnDivergedTimelines(),
+                        postgres.removeOnRewindFailure(),
+                        !postgres.methodsWithoutLeader().isEmpty(),
+                        own.watchdog().obstacle(next.settings()).stream().toList(),
+                        ConfiguredMembers.of(own),
+                        placement);
+        current = next;
+        if (!next.settings().dcsTiming().equals(sentTiming)) {
+            sendTiming();
+        }
+    }
+
+    private void sendTiming() {
+        DcsSettings timing = current.settings().dcsTiming();
+        sentTiming = timing;
+        timingFailed = false;
+        // Also for a retry: the renewals since the last attempt have used the old ttl.
+        onTtl.accept(timing.ttl());
+        dcs.submit(
                 StorePort.Lane.LEASE,
-                settings.retryTimeout(),
-                (dcs, deadline) -> {
-                    dcs.reconfigure(next);
+                timing.retryTimeout(),
+                (client, deadline) -> {
+                    client.reconfigure(timing);
                     return Outcome.Done.DONE;
                 },
                 answer -> {
-                    timing = answer.answer().isPresent() ? Timing.TAKEN : Timing.NOT_TAKEN;
-                    if (timing == Timing.NOT_TAKEN) {
+                    timingFailed = answer.answer().isEmpty();
+                    if (timingFailed) {
                         LOG.warn(
                                 "could not apply the new ttl, loop_wait and retry_timeout to"
                                         + " the DCS: {}; retrying",

@@ -99,7 +99,7 @@ final class EffectRunner {
         } else if (effect instanceof Effect.CancelAction) {
             inputs.actions.cancel();
         } else if (effect instanceof Effect.Configure) {
-            postgres.actions().apply(inputs.settings(), inputs.views.current());
+            postgres.actions().apply(inputs.configuration.current(), inputs.views.current());
         } else if (effect instanceof Effect.AwaitStandbys await) {
             postgres.actions().awaitStandbys(await.names());
         } else if (effect instanceof Effect.DisarmGuardian) {

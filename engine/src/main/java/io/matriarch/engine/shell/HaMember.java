@@ -1,5 +1,7 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.config.LocalConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.decide.loop.Event;
 import io.matriarch.engine.decide.rules.Handovers;
 import io.matriarch.engine.decide.state.Order;
@@ -12,7 +14,6 @@ import io.matriarch.engine.port.Journal;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.MemberControl.RestartOrder;
-import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PeerPort;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +68,8 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
     private volatile PoolerControl poolers = PoolerControl.NONE;
 
     /**
-     * @param options the local configuration
+     * @param config in effect until the DCS has been read
+     * @param forcesPause whether a procedure keeps this member in maintenance mode; never blocks
      * @param scheduler the decision lane
      * @param port the consensus store
      * @param postgres the local server; its event listener must be this member
@@ -74,7 +77,8 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
      * @param journal where changes of role are noted
      */
     public HaMember(
-            MemberOptions.Source options,
+            EffectiveConfig config,
+            BooleanSupplier forcesPause,
             Scheduler scheduler,
             StorePort port,
             PostgresPorts postgres,
@@ -82,7 +86,9 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
             Journal journal) {
         this.scheduler = scheduler;
         this.postgres = postgres;
-        this.loop = new LoopDriver(new Ports(options, scheduler, port, postgres, peers, journal));
+        this.loop =
+                new LoopDriver(
+                        new Ports(config, forcesPause, scheduler, port, postgres, peers, journal));
     }
 
     /** Begins to observe. Call once. */
@@ -173,10 +179,20 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
     }
 
     @Override
-    public void reload() {
+    public EffectiveConfig config() {
+        return loop.inputs.configuration.current();
+    }
+
+    /** Why the newest configuration is not in effect. */
+    public Optional<String> configError() {
+        return loop.inputs.configuration.error();
+    }
+
+    @Override
+    public void reload(LocalConfig local) {
         scheduler.execute(
                 () -> {
-                    loop.inputs.configuration.reload();
+                    loop.inputs.configuration.setLocal(local);
                     postgres.actions().reload();
                     loop.poll();
                 });

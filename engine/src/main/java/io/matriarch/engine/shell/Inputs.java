@@ -13,7 +13,6 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -37,22 +36,16 @@ final class Inputs {
     private final Loop loop;
 
     /**
-     * @param saved the dynamic configuration that the previous daemon had in effect
      * @param onRead runs after each read of the DCS
      * @param onTtl receives a new ttl before the DCS does
      */
-    Inputs(
-            Ports ports,
-            Map<String, Object> saved,
-            Loop loop,
-            Runnable onRead,
-            Consumer<Duration> onTtl) {
+    Inputs(Ports ports, Loop loop, Runnable onRead, Consumer<Duration> onTtl) {
         this.ports = ports;
         this.loop = loop;
         Scheduler scheduler = ports.scheduler();
         PostgresPorts postgres = ports.postgres();
         dcs = new Silence(scheduler, ports.dcs());
-        configuration = new Configuration(ports.options(), dcs, onTtl, saved);
+        configuration = new Configuration(ports.startupConfig(), ports.forcesPause(), dcs, onTtl);
         members =
                 new ClusterPeers(
                         ports.peers(),

@@ -20,7 +20,6 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -66,9 +65,9 @@ final class LoopDriver implements Loop {
     LoopDriver(Ports ports) {
         scheduler = ports.scheduler();
         postgres = ports.postgres();
-        Map<String, Object> saved = postgres.files().rememberedConfiguration();
-        inputs = new Inputs(ports, saved, this, this::dcsRead, this::ttlChanged);
-        savedSettings = Optional.of(inputs.settings()).filter(any -> !saved.isEmpty());
+        inputs = new Inputs(ports, this, this::dcsRead, this::ttlChanged);
+        savedSettings =
+                Optional.of(inputs.settings()).filter(any -> !ports.startupConfig().provisional());
         timers = new Naps(scheduler, inputs::settings, this::poll, inputs.locals::refresh);
         leaseLog =
                 new StoreTerms(

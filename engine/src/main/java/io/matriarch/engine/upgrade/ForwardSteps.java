@@ -1,9 +1,11 @@
 package io.matriarch.engine.upgrade;
 
+import io.matriarch.engine.config.dynamic.LockTableSize;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.procedure.Directive;
+import java.util.Map;
 
 /** The steps towards the new version. */
 final class ForwardSteps {
@@ -47,11 +49,20 @@ final class ForwardSteps {
                     own.hasBegunOutage()
                             ? f.run(UpgradeStep.STOP_LEADER)
                             : f.runIf(f.all(f::isPrepared), UpgradeStep.PAUSE_POOLERS);
-            case STOPPED -> f.run(UpgradeStep.CONVERT);
+            case STOPPED -> convert(f);
             case BUILT ->
                     f.all(name -> f.hasReached(name, Phase.STOPPED)) ? start(f) : Directive.WAIT;
             default -> start(f);
         };
+    }
+
+    /** The old version has stopped, so a changed setting causes no pending restart there. */
+    private static Directive convert(UpgradeFacts f) {
+        Map<String, Object> defaults =
+                LockTableSize.patch(f.raw().view().config().orElseThrow(), f.order().plan().to());
+        return defaults.isEmpty()
+                ? f.run(UpgradeStep.CONVERT)
+                : Directive.Write.of(f.raw().run()).patching(defaults);
     }
 
     private static Directive start(UpgradeFacts f) {

@@ -36,11 +36,8 @@ class FailsafeQuestionsTest {
             new FailsafeKey(
                     lane,
                     portWithDefaults(),
-                    new Configuration(
-                            ConfigurationTest::options,
-                            store,
-                            ttl -> {},
-                            Map.of("failsafe_mode", true)),
+                    ConfigurationTest.start(
+                            ConfigurationTest.local(""), Map.of("failsafe_mode", true), store),
                     () -> {});
     private final FailsafeQuestions questions =
             new FailsafeQuestions(lane, peers, key, new Leading());

@@ -119,7 +119,7 @@ class BrokenMachinesTest {
 
     @Test
     void whoCannotKeepASettingLeavesTheLeaseToAnother() {
-        standby.configure(Node.Mending.REWIND, "watchdog.mode");
+        standby.requireMissingWatchdog();
         faults.cutOff(old);
         stage.awaitRules(708);
         stage.awaitOtherLeader(old, PATIENCE);
@@ -129,7 +129,7 @@ class BrokenMachinesTest {
     @Test
     void whoCannotKeepASettingFoundsNoCluster() {
         beginAnew();
-        old.configure(Node.Mending.REWIND, "watchdog.mode");
+        old.requireMissingWatchdog();
         old.startDaemon();
         stage.awaitRules(414);
         stage.pass(20);

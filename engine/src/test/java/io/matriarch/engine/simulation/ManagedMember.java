@@ -1,8 +1,8 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
-import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PoolerPort;
 import io.matriarch.engine.port.Scheduler;
@@ -49,7 +49,7 @@ interface ManagedMember {
     @FunctionalInterface
     interface Factory {
         ManagedMember create(
-                MemberOptions.Source options,
+                EffectiveConfig config,
                 Scheduler scheduler,
                 StorePort store,
                 PostgresPort postgres,

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
@@ -7,7 +8,6 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.ServerState;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.Agreement;
@@ -166,18 +166,13 @@ class Meddling implements PostgresPort {
     }
 
     @Override
-    public Map<String, Object> rememberedConfiguration() {
-        return port.rememberedConfiguration();
-    }
-
-    @Override
     public void checkpoint(Consumer<Boolean> done) {
         port.checkpoint(done);
     }
 
     @Override
-    public void apply(Settings settings, Optional<ClusterView> view) {
-        port.apply(settings, view);
+    public void apply(EffectiveConfig config, Optional<ClusterView> view) {
+        port.apply(config, view);
     }
 
     @Override

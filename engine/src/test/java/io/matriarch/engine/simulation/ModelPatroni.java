@@ -2,12 +2,11 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
@@ -65,7 +64,7 @@ final class ModelPatroni implements ManagedMember {
     private final PeerPort peers;
     private final Map<String, Member> known = new TreeMap<>();
     private final CompletableFuture<Ended> ended = new CompletableFuture<>();
-    private Settings settings;
+    private EffectiveConfig config;
     private ClusterView view = ClusterCodec.view(Snapshot.empty(0));
     private LocalState local;
     private Map<String, String> written = Map.of();
@@ -83,20 +82,18 @@ final class ModelPatroni implements ManagedMember {
     private boolean outdated;
 
     ModelPatroni(
-            MemberOptions.Source options,
+            MemberOptions me,
+            EffectiveConfig config,
             Scheduler lane,
             StorePort store,
             PostgresPort postgres,
             PeerPort peers) {
-        this.me = options.options(Map.of());
+        this.me = me;
         this.lane = lane;
         this.store = store;
         this.postgres = postgres;
         this.peers = peers;
-        Map<String, Object> saved = postgres.rememberedConfiguration();
-        this.settings =
-                DynamicConfig.settings(saved.isEmpty() ? me.bootstrap().orElseThrow() : saved)
-                        .settings();
+        this.config = config;
     }
 
     @Override
@@ -116,7 +113,7 @@ final class ModelPatroni implements ManagedMember {
 
     @Override
     public boolean seesPause() {
-        return settings.pause();
+        return config.settings().pause();
     }
 
     @Override
@@ -138,7 +135,7 @@ final class ModelPatroni implements ManagedMember {
                     if (now.takesWrites()) {
                         to.accept(new MemberControl.Reply(500, "Running as a leader"));
                     } else {
-                        agreedUntil = lane.nanos() + settings.ttl().toNanos();
+                        agreedUntil = lane.nanos() + config.settings().ttl().toNanos();
                         to.accept(new MemberControl.Reply(200, "Accepted"));
                     }
                 });
@@ -160,9 +157,13 @@ final class ModelPatroni implements ManagedMember {
         view = ClusterCodec.view(snapshot);
         written = Map.of();
         view.config()
-                .filter(document -> !document.equals(settings.document()))
-                .ifPresent(document -> settings = DynamicConfig.settings(document).settings());
-        postgres.apply(settings, Optional.of(view));
+                .filter(document -> !document.equals(config.settings().document()))
+                .filter(
+                        document ->
+                                config.provisional()
+                                        || !document.equals(config.settings().document()))
+                .ifPresent(document -> config = config.next(config.local(), document));
+        postgres.apply(config, Optional.of(view));
         if (!view.isUnlocked()) {
             known.clear();
         }
@@ -172,7 +173,7 @@ final class ModelPatroni implements ManagedMember {
                                 known.putIfAbsent(name, parse(name, Map.of("api_url", url))));
         known.putAll(view.members());
         known.remove(me.name());
-        if (settings.pause()) {
+        if (config.settings().pause()) {
             postgres.relieve();
         }
         look(this::decide);
@@ -213,7 +214,7 @@ final class ModelPatroni implements ManagedMember {
                             publish();
                         }
                     });
-        } else if (settings.pause() || mine.timeline() >= view.timeline()) {
+        } else if (config.settings().pause() || mine.timeline() >= view.timeline()) {
             acquire();
         } else {
             demote();
@@ -234,7 +235,7 @@ final class ModelPatroni implements ManagedMember {
             publish();
         } else if (local.takesWrites()) {
             serve();
-        } else if (handingOver || settings.pause() || local.systemId().isEmpty()) {
+        } else if (handingOver || config.settings().pause() || local.systemId().isEmpty()) {
             handingOver = false;
             ask(
                     (dcs, deadline) -> dcs.release(lease, Optional.empty(), deadline),
@@ -258,7 +259,10 @@ final class ModelPatroni implements ManagedMember {
         if (view.initialize().isEmpty()) {
             write(EntryKind.INITIALIZE, Value.of(local.systemId().orElseThrow()), Guard.absent());
         } else if (view.config().isEmpty()) {
-            write(EntryKind.CONFIG, ClusterCodec.config(settings.document()), Guard.absent());
+            write(
+                    EntryKind.CONFIG,
+                    ClusterCodec.config(config.settings().document()),
+                    Guard.absent());
         } else if (view.failover().isPresent()) {
             compare(this::handOver);
         } else if (view.timeline() != timeline) {
@@ -292,13 +296,13 @@ final class ModelPatroni implements ManagedMember {
     }
 
     private void withoutStore() {
-        if (!local.takesWrites() || settings.pause()) {
+        if (!local.takesWrites() || config.settings().pause()) {
             rest();
             return;
         }
         Map<String, String> others = new TreeMap<>(view.failsafe());
         others.putAll(written);
-        if (others.remove(me.name()) == null || !settings.failsafeMode()) {
+        if (others.remove(me.name()) == null || !config.settings().failsafeMode()) {
             demote();
             return;
         }
@@ -320,7 +324,7 @@ final class ModelPatroni implements ManagedMember {
     }
 
     private void demote() {
-        if (settings.pause() || !local.takesWrites() && !promoting) {
+        if (config.settings().pause() || !local.takesWrites() && !promoting) {
             publish();
         } else {
             postgres.fence(StopMode.IMMEDIATE, ANSWER, this::rest);
@@ -333,13 +337,13 @@ final class ModelPatroni implements ManagedMember {
         fields.put("api_url", me.apiUrl());
         fields.put("state", local.state().text());
         fields.put("role", local.role().text());
-        fields.put("pause", settings.pause());
+        fields.put("pause", config.settings().pause());
         local.status().ifPresent(now -> fields.put("xlog_location", now.lastPosition().bytes()));
         local.status().ifPresent(now -> fields.put("timeline", now.timeline()));
         MemberEntry record = new MemberEntry(me.name(), Value.of(Json.compact(fields)), "", "");
         store.submit(
                 StorePort.Lane.VIEW,
-                settings.retryTimeout(),
+                config.settings().retryTimeout(),
                 (dcs, deadline) -> dcs.touch(record, deadline),
                 answer -> rest());
     }
@@ -350,7 +354,7 @@ final class ModelPatroni implements ManagedMember {
                 lane.after(
                         woken
                                 ? Duration.ZERO
-                                : settings.loopWait().minusNanos(lane.nanos() - begunAt),
+                                : config.settings().loopWait().minusNanos(lane.nanos() - begunAt),
                         this::wake);
     }
 
@@ -384,7 +388,7 @@ final class ModelPatroni implements ManagedMember {
 
     private void follow() {
         handingOver = false;
-        if (settings.pause()) {
+        if (config.settings().pause()) {
             return;
         }
         Optional<Member> leader = view.leaderMember().filter(m -> m.connUrl().isPresent());
@@ -442,8 +446,8 @@ final class ModelPatroni implements ManagedMember {
     }
 
     private void feed(long provenAt) {
-        long reset = provenAt + settings.ttl().minus(SAFETY_MARGIN).toNanos();
-        if (!settings.pause()) {
+        long reset = provenAt + config.settings().ttl().minus(SAFETY_MARGIN).toNanos();
+        if (!config.settings().pause()) {
             postgres.arm(reset, reset);
         }
     }
@@ -474,7 +478,7 @@ final class ModelPatroni implements ManagedMember {
                                         ClusterCodec.status(
                                                 ClusterStatus.NONE.withOptime(now.lastPosition()))),
                 Optional.of(all)
-                        .filter(named -> settings.failsafeMode())
+                        .filter(named -> config.settings().failsafeMode())
                         .map(ClusterCodec::failsafe));
     }
 
@@ -500,10 +504,13 @@ final class ModelPatroni implements ManagedMember {
 
     private <T> void ask(BiFunction<Dcs, Deadline, T> call, Consumer<T> then) {
         DcsSettings timing =
-                new DcsSettings(settings.ttl(), settings.loopWait(), settings.retryTimeout());
+                new DcsSettings(
+                        config.settings().ttl(),
+                        config.settings().loopWait(),
+                        config.settings().retryTimeout());
         store.submit(
                 StorePort.Lane.VIEW,
-                settings.retryTimeout(),
+                config.settings().retryTimeout(),
                 (dcs, deadline) -> {
                     dcs.reconfigure(timing);
                     return call.apply(dcs, deadline);
@@ -518,7 +525,7 @@ final class ModelPatroni implements ManagedMember {
                 all -> {
                     Map<String, PeerStatus> answers = new TreeMap<>();
                     all.forEach((name, answer) -> answer.ifPresent(a -> answers.put(name, a)));
-                    then.accept(new PatroniRace(me, settings, view, answers));
+                    then.accept(new PatroniRace(me, config.settings(), view, answers));
                 });
     }
 

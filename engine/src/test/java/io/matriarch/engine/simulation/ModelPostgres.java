@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
@@ -184,11 +185,6 @@ final class ModelPostgres implements PostgresPort {
     @Override
     public Map<String, String> inheritedFailsafe() {
         return server.failsafe();
-    }
-
-    @Override
-    public Map<String, Object> rememberedConfiguration() {
-        return server.remembered();
     }
 
     @Override
@@ -453,7 +449,8 @@ final class ModelPostgres implements PostgresPort {
     }
 
     @Override
-    public void apply(Settings settings, Optional<ClusterView> view) {
+    public void apply(EffectiveConfig config, Optional<ClusterView> view) {
+        Settings settings = config.settings();
         // Parameters have no effect in the model.
         server.remember(settings.document());
         StandbyNames names = server.commits().names();

@@ -1,7 +1,7 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
@@ -9,13 +9,13 @@ import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.StorePort;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** A machine: a server, a daemon that may die and come back, and cables that may be cut. */
@@ -30,8 +30,10 @@ final class Node {
     private final StoreLink storeLink = new StoreLink();
     private final Cluster cluster;
     private final Set<String> met = new HashSet<>();
+    private final Map<String, Object> bootstrap;
+    private MemberFile file;
     private MemberOptions options;
-    private Placement placement = Placement.NONE;
+    private Optional<String> site = Optional.empty();
     private Mending mending = Mending.REWIND;
     private Optional<Life> life = Optional.empty();
     private long daemonStartedAt;
@@ -52,7 +54,7 @@ final class Node {
     private long lostDiskAt = NEVER;
 
     private long reinitializeOrderedAt = NEVER;
-    private Map<String, String> configuredMembers = Map.of();
+    private List<String> configuredMembers = List.of();
     private Optional<StoreService> otherDcs = Optional.empty();
 
     /** One run of the daemon. */
@@ -65,7 +67,8 @@ final class Node {
         this.name = name;
         this.server = cluster.fleet().add(name);
         this.guardian = new ModelGuardian(world, server);
-        this.options = options(tags, Optional.of(bootstrap), List.of());
+        this.bootstrap = bootstrap;
+        reload(tags, false);
     }
 
     /** What the operator allows for data that has left the leader's timeline. */
@@ -75,51 +78,37 @@ final class Node {
         NONE
     }
 
-    private MemberOptions options(
-            Tags tags, Optional<Map<String, Object>> bootstrap, List<String> unkept) {
-        return new MemberOptions(
-                name,
-                StoreService.SCOPE.name(),
-                "postgres://" + server.host() + ":5432/postgres",
-                "http://" + server.host() + ":8008/patroni",
-                Optional.empty(),
-                tags,
-                bootstrap,
-                mending == Mending.REWIND,
-                mending == Mending.COPY,
-                false,
-                fleet().baseBackup().isPresent() && !peer,
-                unkept,
-                configuredMembers,
-                placement);
-    }
-
-    /** The operator changes its file, and has it read. */
-    void configure(Mending allowed, String... unkept) {
+    /** The operator changes the member's file, and reloads the daemon. */
+    void configure(Mending allowed) {
         mending = allowed;
-        reload(options.tags(), List.of(unkept));
+        reload(file.tags(), false);
     }
 
-    void placeIn(String site) {
-        placement = Placement.in(site);
+    /** The operator requires a watchdog device that this host does not have. */
+    void requireMissingWatchdog() {
+        reload(file.tags(), true);
+    }
+
+    /** Takes effect at the next start of the daemon. */
+    void placeIn(String name) {
+        site = Optional.of(name);
         reload();
     }
 
     /** Sets {@code ctl.members} to the present addresses of the other members. */
     void configureMembers() {
-        configuredMembers = new TreeMap<>();
-        cluster.nodes().stream()
-                .filter(other -> other != this)
-                .forEach(
-                        other ->
-                                configuredMembers.put(
-                                        other.name + " (ctl.members)", other.options.apiUrl()));
+        configuredMembers =
+                cluster.nodes().stream()
+                        .filter(other -> other != this)
+                        .sorted(Comparator.comparing(Node::name))
+                        .map(other -> other.options.apiUrl())
+                        .toList();
         reload();
     }
 
     /** The operator removes the tag {@code nofailover}. */
     void allowFailover() {
-        reload(options.tags().allowingFailover(), options.unkept());
+        reload(options.tags().allowingFailover(), file.lacksWatchdog());
     }
 
     /** Restarts the daemon on an empty DCS of its own, or on that of the cluster again. */
@@ -134,7 +123,7 @@ final class Node {
     }
 
     Optional<String> site() {
-        return placement.site();
+        return site;
     }
 
     /** This member and the others of its site. */
@@ -149,17 +138,28 @@ final class Node {
         Map<String, Object> tags = new HashMap<>(options.tags().values());
         tags.remove("replicatefrom");
         upstream.ifPresent(node -> tags.put("replicatefrom", node.name()));
-        reload(new Tags(tags), options.unkept());
+        reload(new Tags(tags), file.lacksWatchdog());
     }
 
     /** Brings the local configuration up to date with the address and the backup repository. */
     void reload() {
-        reload(options.tags(), options.unkept());
+        reload(options.tags(), file.lacksWatchdog());
     }
 
-    private void reload(Tags tags, List<String> unkept) {
-        options = options(tags, options.bootstrap(), unkept);
-        control().ifPresent(MemberControl::reload);
+    private void reload(Tags tags, boolean lacksWatchdog) {
+        file =
+                new MemberFile(
+                        name,
+                        server.host(),
+                        tags,
+                        bootstrap,
+                        mending,
+                        fleet().baseBackup().isPresent() && !peer,
+                        lacksWatchdog,
+                        configuredMembers,
+                        site);
+        options = file.options();
+        control().ifPresent(control -> control.reload(file.config()));
     }
 
     /** The machine loses power, and has another address when it starts again. */
@@ -261,20 +261,26 @@ final class Node {
         daemonStartedAt = world.nanos();
         double rate = cluster.isDrifting() ? noise("clock").fraction(0.99, 1.01) : 1.0;
         DaemonLane lane = new DaemonLane(world, name, rate, noise("clock").millis(0, 1_000_000));
+        EffectiveConfig config = EffectiveConfig.atStartup(file.config(), server.remembered());
         StoreClient store =
                 new StoreClient(
                         world,
                         otherDcs.orElse(cluster.store()),
                         otherDcs.isPresent() ? new Observer() {} : cluster,
                         this,
-                        lane);
+                        lane,
+                        config.settings().dcsTiming());
         ModelPostgres postgres = new ModelPostgres(world, this, lane);
         StorePort storePort = cluster.wrap(this, store);
         PostgresPort postgresPort = cluster.wrap(this, postgres);
-        ManagedMember.Factory factory = peer ? ModelPatroni::new : cluster.factory();
+        ManagedMember.Factory factory =
+                peer
+                        ? (first, thread, dcs, local, peers) ->
+                                new ModelPatroni(options, first, thread, dcs, local, peers)
+                        : cluster.factory();
         ManagedMember member =
                 factory.create(
-                        document -> options,
+                        config,
                         lane,
                         storePort,
                         postgresPort,

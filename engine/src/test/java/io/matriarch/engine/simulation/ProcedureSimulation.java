@@ -2,10 +2,10 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Tags;
-import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
@@ -86,15 +86,15 @@ abstract class ProcedureSimulation {
     }
 
     private ManagedMember member(
-            MemberOptions.Source options,
+            EffectiveConfig config,
             Scheduler lane,
             StorePort store,
             PostgresPort postgres,
             PeerPort peers) {
-        Node node = cluster.find(options.options(Map.of()).name()).orElseThrow();
+        Node node = cluster.find(config.local().name()).orElseThrow();
         ports.put(node.name(), new ModelProcedurePort(this, node, lane, postgres, procedure));
-        return RealMember.FACTORY.create(
-                options.pausedWhile(() -> isHeld(node.name())), lane, store, postgres, peers);
+        return RealMember.pausedWhile(() -> isHeld(node.name()))
+                .create(config, lane, store, postgres, peers);
     }
 
     boolean reaches(Node from, String member) {

@@ -11,24 +11,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /** The shell that the product runs. */
 final class RealMember implements ManagedMember {
-    static final ManagedMember.Factory FACTORY =
-            (options, scheduler, store, postgres, peers) ->
-                    new RealMember(
-                            new HaMember(
-                                    options,
-                                    scheduler,
-                                    store,
-                                    postgres.ports(),
-                                    peers,
-                                    new Journal.InMemory()));
+    static final ManagedMember.Factory FACTORY = pausedWhile(() -> false);
 
     private final HaMember member;
 
     private RealMember(HaMember member) {
         this.member = member;
+    }
+
+    static ManagedMember.Factory pausedWhile(BooleanSupplier held) {
+        return (config, scheduler, store, postgres, peers) ->
+                new RealMember(
+                        new HaMember(
+                                config,
+                                held,
+                                scheduler,
+                                store,
+                                postgres.ports(),
+                                peers,
+                                new Journal.InMemory()));
     }
 
     @Override

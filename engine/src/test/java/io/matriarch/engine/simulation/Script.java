@@ -36,9 +36,9 @@ final class Script {
         cluster =
                 new Cluster(
                         world,
-                        (options, scheduler, store, postgres, peers) -> {
+                        (config, scheduler, store, postgres, peers) -> {
                             Puppet puppet = new Puppet(store, postgres, peers);
-                            puppets.put(options.options(Map.of()).name(), puppet);
+                            puppets.put(config.local().name(), puppet);
                             return puppet;
                         },
                         Cluster.Wrapping.NONE,

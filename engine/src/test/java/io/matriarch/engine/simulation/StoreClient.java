@@ -1,7 +1,5 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.config.dynamic.DynamicConfig;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.spi.Dcs;
@@ -41,17 +39,20 @@ final class StoreClient implements StorePort {
     private Set<String> reportedMembers = Set.of();
     private Consumer<Set<EntryKind>> listener = hint -> {};
 
-    StoreClient(World world, StoreService service, Observer observer, Node node, DaemonLane lane) {
+    StoreClient(
+            World world,
+            StoreService service,
+            Observer observer,
+            Node node,
+            DaemonLane lane,
+            DcsSettings timing) {
         this.observer = observer;
         this.world = world;
         this.service = service;
         this.node = node;
         this.lane = lane;
         // As a daemon opens it: the engine tells the backend of changes only.
-        Settings initial =
-                DynamicConfig.atStartup(
-                        node.options().bootstrap().orElseThrow(), node.server().remembered());
-        connect(new DcsSettings(initial.ttl(), initial.loopWait(), initial.retryTimeout()));
+        connect(timing);
         service.onReplacement(() -> connect(dcs.wanted()));
         for (Lane each : Lane.values()) {
             waiting.put(each, new ArrayDeque<>());

@@ -56,6 +56,17 @@ final class UpgradeSimulation extends ProcedureSimulation {
 
     @Override
     List<BooleanSupplier> plan(Node node, PostgresPort postgres, Directive.Run step) {
+        if (UpgradeStep.parse(step.step()) == UpgradeStep.START
+                && !"128"
+                        .equals(
+                                node.control()
+                                        .orElseThrow()
+                                        .config()
+                                        .postgresql()
+                                        .parameters()
+                                        .get("max_locks_per_transaction"))) {
+            world.violated("U3", "PostgreSQL 19 starts with half the lock table");
+        }
         return new ModelUpgrade(this, node, postgres).plan((UpgradeTask) step);
     }
 
@@ -129,7 +140,7 @@ final class UpgradeSimulation extends ProcedureSimulation {
                         "/new",
                         cluster.store().systemId().orElseThrow(),
                         15,
-                        17);
+                        19);
         write(
                 new OrderPlanner(dcs.read(), Map.of(), List.of(), STALL_TIMEOUT)
                         .begin(plan)

@@ -114,7 +114,7 @@ final class Accounts {
     Optional<String> make(Existing existing, Path file, Cancellation cancellation)
             throws IOException {
         PostgresConfig config = installation.get().config();
-        if (existing == Existing.KEPT && !files.trustSomebody()) {
+        if (existing == Existing.KEPT && !files.existing().trustsRemoteClients()) {
             Commands.Result asked = run(questions(config), file, cancellation);
             Optional<String> objection = failure(asked).or(() -> objection(config, answers(asked)));
             if (objection.isPresent()) {

@@ -67,7 +67,7 @@ public final class Adoption {
      */
     public Optional<String> adopt(Cancellation cancellation) throws IOException {
         boolean runs = outside.runs();
-        if (files.managed()) {
+        if (files.existing().isManaged()) {
             warnOfRival();
             return Optional.empty();
         }
@@ -79,7 +79,8 @@ public final class Adoption {
                     "found PostgreSQL running in {}; taking it over without a restart",
                     installation.get().dataPath());
         }
-        Path configuration = files.foreign().map(ForeignConfig::main).orElseGet(files::configured);
+        Path configuration =
+                files.existing().foreign().map(ForeignConfig::main).orElseGet(files::configured);
         Optional<String> objection = objection(runs, configuration);
         if (objection.isEmpty()) {
             installation.get().directory().removeLostAndFound();

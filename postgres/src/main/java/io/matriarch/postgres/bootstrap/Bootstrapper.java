@@ -90,7 +90,7 @@ public final class Bootstrapper {
     }
 
     private ActionResult attempt(Cancellation cancellation) {
-        Optional<BootstrapConfig> config = installation.get().setup().bootstrap().get();
+        Optional<BootstrapConfig> config = installation.get().bootstrap();
         if (config.isEmpty()) {
             return new ActionResult.Failed(
                     "cannot bootstrap a cluster: the configuration file has no bootstrap section");
@@ -173,7 +173,7 @@ public final class Bootstrapper {
             List<String> options = external.withWalDirectory(config.initdb());
             external.makeEmpty(options, List.of());
             check(initdb(options, cancellation), MemberState.INITDB_FAILED, cancellation);
-            files.appendHba(config.pgHba());
+            files.existing().appendHba(config.pgHba());
         }
     }
 

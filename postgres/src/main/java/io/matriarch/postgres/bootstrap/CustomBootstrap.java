@@ -89,8 +89,8 @@ final class CustomBootstrap {
         Files.deleteIfExists(directory.path().resolve(FailsafeNotes.MEMBERS));
         files.paths().restoreBackups();
         Optional<Recovery> archive = settings.read(config);
-        files.appendHba(config.pgHba());
-        if (!files.admitsSomebody()) {
+        files.existing().appendHba(config.pgHba());
+        if (!files.existing().hasAuthRules()) {
             throw new BootstrapFailure(
                     "the backup contains no pg_hba.conf, and PostgreSQL cannot start without it;"
                             + " set postgresql.pg_hba");

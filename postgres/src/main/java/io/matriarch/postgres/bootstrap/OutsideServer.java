@@ -59,7 +59,8 @@ public final class OutsideServer {
     private boolean managed() {
         try {
             // The files may have moved with a changed config_dir while the server ran on.
-            return files.managed() || !DynamicCache.read(installation.get().dataPath()).isEmpty();
+            return files.existing().isManaged()
+                    || !DynamicCache.read(installation.get().dataPath()).isEmpty();
         } catch (IOException e) {
             log.warn(
                     "could not check whether this server has been a cluster member, assuming that"

@@ -41,7 +41,7 @@ final class RunningAccounts {
      * @return why they cannot be made; then nothing was changed
      */
     Optional<String> make() throws IOException {
-        boolean passwordsCount = !files.trustSomebody();
+        boolean passwordsCount = !files.existing().trustsRemoteClients();
         Map<String, String> own = Addresses.local(config, config.superuser());
         try (Connection connection = open(own);
                 Statement statement = connection.createStatement()) {

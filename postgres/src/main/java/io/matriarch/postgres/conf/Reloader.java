@@ -22,13 +22,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings changed settings to a running server, and tells which of them wait for a restart. */
+/** Reloads a running server, and reads which parameters need a restart. */
 public final class Reloader {
     private static final Logger log = LoggerFactory.getLogger(Reloader.class);
     private static final Duration RELOAD_LIMIT = Duration.ofSeconds(2);
@@ -61,7 +62,7 @@ public final class Reloader {
         this.recoveryParameters = new RecoveryParameters(installation, dcs, memberFiles);
     }
 
-    /** Tells the postmaster to read its files. */
+    /** Sends SIGHUP to the postmaster. */
     public boolean signal() {
         return tracker.postmaster()
                 .filter(server -> installation.get().commands().signal("HUP", server.pid()))
@@ -69,20 +70,20 @@ public final class Reloader {
     }
 
     /**
-     * The running server reads its files, and says what waits for a restart.
+     * Reloads the server, and then reads its pending restarts.
      *
-     * @return whether it was told to
+     * @return whether the signal was sent
      */
     public boolean reload() {
         log.info("Reloading PostgreSQL configuration.");
         try (Connection connection = Sql.monitor(installation.get().login())) {
             String before = value(connection, LOADED);
-            boolean told = signal();
+            boolean sent = signal();
             awaitLoaded(connection, before);
             readPendingRestart(connection);
-            return told;
+            return sent;
         } catch (SQLException e) {
-            // A standby that is not open yet: it reads the files all the same.
+            // A standby that accepts no connections yet still reloads.
             log.debug("could not check for parameters that need a restart: {}", e.getMessage());
             pendingUnknown = true;
             return signal();
@@ -104,11 +105,11 @@ public final class Reloader {
     }
 
     /**
-     * A server that no member has run before is changed only if it belongs to this cluster, and
-     * that shows only while somebody leads.
+     * An unmanaged server is changed only if it belongs to this cluster, which is known only while
+     * there is a leader.
      */
     public boolean mayWrite(Optional<ClusterView> view) throws IOException {
-        return files.managed()
+        return files.existing().isManaged()
                 || view.filter(seen -> seen.leader().isPresent())
                         .flatMap(ClusterView::systemId)
                         .equals(
@@ -118,7 +119,7 @@ public final class Reloader {
 
     /** Whether a server that a member has set up accepts connections. Needs no connection. */
     public boolean isOwnServerReady() throws IOException {
-        return files.managed()
+        return files.existing().isManaged()
                 && PostmasterFile.read(installation.get().dataPath())
                         .filter(PostmasterFile::ready)
                         .isPresent();
@@ -131,17 +132,17 @@ public final class Reloader {
                 lifecycle.role(), standby ? Recovery.standbyOf(upstream()) : Recovery.NONE);
     }
 
-    /** Whom the server is configured to stream from. */
+    /** The upstream that postgresql.conf names. */
     public Optional<Upstream> upstream() {
         Optional<Upstream> streamed =
                 files.configuredConnInfo().flatMap(recoveryParameters::upstreamOf);
-        // Of another site perhaps only the archive is read.
+        // A standby leader may read only the WAL archive.
         return streamed.isPresent() || lifecycle.role() != Role.STANDBY_LEADER
                 ? streamed
                 : installation.get().config().site().map(Upstream::of);
     }
 
-    /** A session reads the files when the postmaster tells it, before its next statement. */
+    /** A session reloads after the postmaster, before its next statement. */
     private void awaitLoaded(Connection connection, String before) throws SQLException {
         long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
         Cancellation wait = new Cancellation();
@@ -186,7 +187,7 @@ public final class Reloader {
         return pending;
     }
 
-    /** The value that a start would take, for a parameter that is not ours. */
+    /** The value that a start would take, for a parameter that the daemon does not set. */
     private String fromFiles(String name) {
         try {
             Commands.Result result =
@@ -194,7 +195,7 @@ public final class Reloader {
                             .get()
                             .runTool(
                                     "postgres",
-                                    java.util.List.of(
+                                    List.of(
                                             "-D",
                                             installation.get().config().dataDir(),
                                             "-C",

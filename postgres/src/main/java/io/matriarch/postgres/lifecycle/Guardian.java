@@ -241,7 +241,7 @@ public final class Guardian {
         if (tell(last)) {
             standAlone();
             if (watchdog.configure(
-                    installation.get().setup().watchdog().get(),
+                    installation.get().effective().local().watchdog(),
                     last.lease(),
                     settings.loopWait())) {
                 tell(last); // which feeds the device

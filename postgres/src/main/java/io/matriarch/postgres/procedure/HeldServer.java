@@ -1,5 +1,6 @@
 package io.matriarch.postgres.procedure;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
@@ -58,7 +59,7 @@ public final class HeldServer {
     private final ParameterOverrides overrides;
     private final MemberFiles memberFiles;
     private final Actions actions;
-    private final Consumer<Settings> configure;
+    private final Consumer<EffectiveConfig> configure;
     private final Runnable reload;
     private final AwaitedStandbys awaited;
     private final ProcedureCluster cluster;
@@ -75,7 +76,7 @@ public final class HeldServer {
             ParameterOverrides overrides,
             MemberFiles memberFiles,
             Actions actions,
-            Consumer<Settings> configure,
+            Consumer<EffectiveConfig> configure,
             Runnable reload,
             AwaitedStandbys awaited,
             ProcedureCluster cluster) {
@@ -151,9 +152,9 @@ public final class HeldServer {
     }
 
     public Settings configure() throws IOException {
-        Settings settings = cluster.settings();
-        configure.accept(settings);
-        return settings;
+        EffectiveConfig config = cluster.config();
+        configure.accept(config);
+        return config.settings();
     }
 
     public void stop(boolean checkpointFirst, Cancellation cancellation) throws IOException {
@@ -213,7 +214,7 @@ public final class HeldServer {
                                 installation.get(),
                                 lifecycle,
                                 server,
-                                cluster.settings(),
+                                cluster.config().settings(),
                                 cluster.read());
                 missing.removeIf(isExpected.negate());
                 if (missing.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.procedure;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.Settings;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -10,8 +10,8 @@ public interface ProcedureCluster {
     /** Reads the DCS. */
     ClusterView read() throws IOException;
 
-    /** The dynamic configuration, once the HA loop has read it from the DCS. */
-    Settings settings() throws IOException;
+    /** The configuration in effect, once the HA loop has read the DCS. */
+    EffectiveConfig config() throws IOException;
 
     /**
      * Prepares the DCS for a primary with this system identifier on this member. Fails if another

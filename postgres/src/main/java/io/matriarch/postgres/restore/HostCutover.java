@@ -88,7 +88,7 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
         return new CutoverCheck(incoming)
                 .run(
                         isOtherCluster()
-                                ? installation().setup().effective().apply(settingsOfIncoming())
+                                ? installation().effective().postgresqlWith(settingsOfIncoming())
                                 : installation().configured());
     }
 
@@ -161,7 +161,7 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
         FileTree.sync(incoming.data());
         directories.activate(incoming.set());
         new ConfigPaths(installation()).restoreBackups();
-        directory().live().unfinished().external().claim();
+        directory().live().unfinished().external().claimOrWarn();
         directory().live().termFile().restore();
         return SideTimelines.newest(directory().data());
     }

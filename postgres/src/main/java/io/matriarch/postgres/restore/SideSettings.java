@@ -65,7 +65,7 @@ final class SideSettings {
         Map<String, String> limits =
                 new TreeMap<>(
                         PostgresParameters.forVersion(
-                                installation.setup().effective().apply(DynamicCache.read(data)),
+                                installation.effective().postgresqlWith(DynamicCache.read(data)),
                                 major,
                                 installation.setup().scope(),
                                 Role.REPLICA));

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.PendingChange;
 import io.matriarch.postgres.os.Commands;
 import java.io.IOException;
@@ -15,22 +16,25 @@ import java.util.function.Supplier;
 public final class CurrentInstallation implements Supplier<Installation> {
     private final BinDirOverride binaries;
     private volatile Installation current;
+    private EffectiveConfig newest;
+    private boolean frozen;
     private Optional<Reach> reach = Optional.empty();
     private Map<String, PendingChange> pendingRestart = Map.of();
     private Map<String, PendingChange> raisedAtStart = Map.of();
 
-    public CurrentInstallation(LocalPostgresSetup setup, Commands commands, PostgresConfig config) {
+    public CurrentInstallation(LocalPostgresSetup setup, Commands commands, EffectiveConfig first) {
+        newest = first;
         current =
                 new Installation(
                         setup,
-                        config,
-                        config,
-                        config.binDir(),
+                        first,
+                        first.postgresql(),
+                        first.postgresql().binDir(),
                         commands,
                         new ServerFiles(commands.hasPrefix()),
                         new ControlDataCache(this));
         binaries = new BinDirOverride(this);
-        configure(config);
+        use(first);
     }
 
     @Override
@@ -38,11 +42,37 @@ public final class CurrentInstallation implements Supplier<Installation> {
         return current;
     }
 
-    public synchronized void configure(PostgresConfig next) {
+    /** Ignores an older configuration. While an action runs, it takes effect at its end. */
+    public synchronized void configure(EffectiveConfig next) {
+        if (next.number() > newest.number()) {
+            newest = next;
+            if (!frozen) {
+                use(next);
+            }
+        }
+    }
+
+    /** Runs an action that sees one configuration throughout. Only one thread may call this. */
+    public <T> T withFrozenConfig(Supplier<T> action) {
+        freeze(true);
+        try {
+            return action.get();
+        } finally {
+            freeze(false);
+        }
+    }
+
+    private synchronized void freeze(boolean on) {
+        frozen = on;
+        use(newest);
+    }
+
+    private synchronized void use(EffectiveConfig effective) {
+        PostgresConfig next = effective.postgresql();
         current =
                 new Installation(
                         current.setup(),
-                        next,
+                        effective,
                         reach.map(it -> it.in(next)).orElse(next),
                         binaries.directory(next.binDir()),
                         current.commands(),
@@ -53,20 +83,20 @@ public final class CurrentInstallation implements Supplier<Installation> {
     /** A server runs at these addresses. The database that was found to work stays in use. */
     synchronized void reached(Reach next) {
         reach = Optional.of(reach.map(before -> next.with(before.database())).orElse(next));
-        configure(current.configured());
+        use(current.effective());
     }
 
     /** The daemon's own connections use this database from now on. */
     public synchronized void useDatabase(String name) {
         reach = Optional.of(reach.orElseGet(() -> Reach.of(current.configured())).with(name));
-        configure(current.configured());
+        use(current.effective());
     }
 
     /** See {@link BinDirOverride#use}. The lock is not held while this waits for the disk. */
     public void useBinaries(String directory) throws IOException {
         binaries.use(directory);
         synchronized (this) {
-            configure(current.configured());
+            use(current.effective());
         }
     }
 

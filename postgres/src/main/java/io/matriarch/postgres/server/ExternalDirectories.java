@@ -102,16 +102,21 @@ public final class ExternalDirectories {
     }
 
     /** Records the directories that the local server uses as this member's. */
-    public synchronized void claim() {
+    public synchronized void claim() throws IOException {
+        List<ExternalDirectory> linked = linked();
+        for (ExternalDirectory directory : linked) {
+            directory.claim();
+        }
+        // The links of a data directory that is being deleted say nothing.
+        if (Files.exists(WalDirectory.path(installation.get().dataPath()))) {
+            save(linked.stream().map(ExternalDirectories::line).toList());
+        }
+    }
+
+    /** The same for a caller that goes on after a failure, because a routine duty repeats it. */
+    public void claimOrWarn() {
         try {
-            List<ExternalDirectory> linked = linked();
-            for (ExternalDirectory directory : linked) {
-                directory.claim();
-            }
-            // The links of a data directory that is being deleted say nothing.
-            if (Files.exists(WalDirectory.path(installation.get().dataPath()))) {
-                save(linked.stream().map(ExternalDirectories::line).toList());
-            }
+            claim();
         } catch (IOException e) {
             warnOnce(e);
         }
@@ -151,14 +156,7 @@ public final class ExternalDirectories {
         Optional<Path> former = formerWal();
         return walOption(installation.get().configured().basebackupOptions())
                 .or(() -> former)
-                .or(
-                        () ->
-                                installation
-                                        .get()
-                                        .setup()
-                                        .bootstrap()
-                                        .get()
-                                        .flatMap(it -> walOption(it.initdb())))
+                .or(() -> installation.get().bootstrap().flatMap(it -> walOption(it.initdb())))
                 .filter(Path::isAbsolute);
     }
 

@@ -1,6 +1,8 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.sql.Addresses;
 import java.io.IOException;
@@ -8,25 +10,35 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The paths, the programs and the configuration of the local PostgreSQL at one moment. A class that
  * outlives a reload holds a {@code Supplier} of it, whose {@code get()} never blocks.
  *
- * @param configured what the next start uses
- * @param config the same, but with the addresses and the database of the running server
+ * @param effective the configuration in effect
+ * @param config {@link #configured}, but with the addresses and the database of the running server
  * @param binDir the directory of the programs; empty text for the PATH
  */
 public record Installation(
         LocalPostgresSetup setup,
-        PostgresConfig configured,
+        EffectiveConfig effective,
         PostgresConfig config,
         String binDir,
         Commands commands,
         ServerFiles files,
         ControlDataCache controlCache) {
     private static final Duration TOOL_LIMIT = Duration.ofSeconds(30);
+
+    /** What the next start uses. */
+    public PostgresConfig configured() {
+        return effective.postgresql();
+    }
+
+    public Optional<BootstrapConfig> bootstrap() {
+        return effective.local().bootstrap();
+    }
 
     public Path dataPath() {
         return Path.of(config.dataDir());

@@ -190,7 +190,7 @@ public final class MemberUpgrade {
                                 ServerProfile.of(
                                                 connection,
                                                 installation,
-                                                cluster.settings(),
+                                                cluster.config().settings(),
                                                 plan.to(),
                                                 Path.of(plan.binDir()))
                                         .toJson());

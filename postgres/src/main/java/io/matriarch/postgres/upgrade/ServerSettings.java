@@ -1,5 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.config.dynamic.LockTableSize;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.conf.ConfigLine;
@@ -106,8 +108,13 @@ record ServerSettings(List<String> lines) {
     }
 
     private static Map<String, String> configured(Installation installation, int major) {
+        EffectiveConfig config = installation.effective();
         return PostgresParameters.forVersion(
-                installation.configured(), major, installation.setup().scope(), Role.PRIMARY);
+                config.postgresqlWith(
+                        LockTableSize.withDefault(config.settings().document(), major)),
+                major,
+                installation.setup().scope(),
+                Role.PRIMARY);
     }
 
     ServerSettings forPrivateServer() {

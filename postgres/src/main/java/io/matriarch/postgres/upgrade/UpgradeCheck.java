@@ -1,6 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.config.dynamic.LockTableSize;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
@@ -105,7 +106,10 @@ final class UpgradeCheck {
                     "could not query PostgreSQL: ",
                     () ->
                             checkServer(
-                                    cluster.settings(), leads, dropLogicalSlots, usable ? to : 0));
+                                    cluster.config().settings(),
+                                    leads,
+                                    dropLogicalSlots,
+                                    usable ? to : 0));
         } finally {
             tools.endLeftovers();
             DataDirectory.deleteTree(tools.directory());
@@ -262,6 +266,7 @@ final class UpgradeCheck {
         // The rehearsal must not fill the disk of the live server.
         if (to > 0 && hasSpace(inventory.catalogBytes())) {
             noteRemovedParameters(to);
+            LockTableSize.upgradeNote(settings.document(), from, to).ifPresent(report.notes::add);
             new UpgradeRehearsal(installation, inventory, report)
                     .run(
                             new NewCluster(

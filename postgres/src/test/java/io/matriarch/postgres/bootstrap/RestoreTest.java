@@ -73,7 +73,8 @@ public class RestoreTest {
         assertThat(node.sql("SELECT 'replicator'::regrole, 'rewinder'::regrole")).isNotEmpty();
         assertThat(node.observe().role()).isEqualTo(Role.PRIMARY);
         assertThat(node.home).isDirectoryNotContaining("glob:**.unfinished");
-        assertThat(node.data()).isDirectoryNotContaining("regex:.*matriarch(?!\\.term$)[^/]*");
+        assertThat(node.data())
+                .isDirectoryNotContaining("regex:.*matriarch(?!\\.(term$|reserve))[^/]*");
     }
 
     /** Also with a backup that would start without the archive, and lack a row. */

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
-import io.matriarch.engine.config.dynamic.PostgresSettings;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.CachedInitdb;
@@ -75,7 +74,7 @@ class AnyParameterTest {
         Random random = new Random(seed);
         try (Node a = new Node(base, "a")) {
             LocalConfig local = local(a);
-            a.effective = document -> PostgresSettings.effective(local, document);
+            a.section = local.postgresqlSection();
             a.postgres.close();
             a.open();
             a.bootstrap();
@@ -93,9 +92,7 @@ class AnyParameterTest {
                     taken.put(name, value);
                 }
             }
-            a.ports()
-                    .actions()
-                    .apply(DynamicConfig.settings(document(all)).settings(), Optional.empty());
+            a.apply(DynamicConfig.settings(document(all)).settings(), Optional.empty());
             await("seed " + seed)
                     .atMost(LIMIT)
                     .untilAsserted(() -> assertThat(shown(a, taken)).isEqualTo(taken));

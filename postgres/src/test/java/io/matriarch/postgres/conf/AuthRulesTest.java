@@ -4,6 +4,7 @@ import static io.matriarch.postgres.Standbys.LIMIT;
 import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
@@ -109,22 +110,29 @@ class AuthRulesTest {
 
     private Node node() throws Exception {
         Node node = new Node(base, "a");
-        node.effective =
-                document -> {
-                    Map<?, ?> section = (Map<?, ?>) document.getOrDefault("postgresql", Map.of());
-                    node.hba = lines(section.get("pg_hba"));
-                    node.ident = lines(section.get("pg_ident"));
-                    node.roleRules =
-                            section.containsKey("pg_hba_replica")
-                                    ? Map.of("replica", lines(section.get("pg_hba_replica")))
-                                    : Map.of();
-                    return node.config();
-                };
+        PostgresConfig own = node.config();
+        node.section =
+                Map.of(
+                        "listen",
+                        own.listen().toString(),
+                        "data_dir",
+                        own.dataDir(),
+                        "bin_dir",
+                        own.binDir(),
+                        "bin_name",
+                        own.binNames(),
+                        "pgpass",
+                        own.pgpass(),
+                        "authentication",
+                        Map.of(
+                                "superuser",
+                                own.superuser().values(),
+                                "replication",
+                                own.replication().values()),
+                        "parameters",
+                        Map.of("unix_socket_directories", node.home.toString()));
+        node.reopen();
         return node;
-    }
-
-    private static List<String> lines(Object list) {
-        return list == null ? List.of() : ((List<?>) list).stream().map(String::valueOf).toList();
     }
 
     private Node started() throws Exception {

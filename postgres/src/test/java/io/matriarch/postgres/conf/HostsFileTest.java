@@ -48,7 +48,7 @@ class HostsFileTest {
     }
 
     private static ConfigFiles files(Node node, String version) throws IOException {
-        ServerParts parts = new ServerParts(node.setup());
+        ServerParts parts = new ServerParts(node);
         parts.installation.get().files().createDirectory(node.data());
         parts.installation.get().files().write(node.data().resolve("PG_VERSION"), version);
         return new ConfigFiles(

@@ -49,7 +49,7 @@ class SettingsTest {
             a.bootstrap();
             a.parameters.put("max_connections", "50");
             a.parameters.put("work_mem", "5MB");
-            a.ports().actions().apply(settings(Map.of("x", 1)), Optional.empty());
+            a.apply(settings(Map.of("x", 1)), Optional.empty());
             eventually()
                     .untilAsserted(
                             () ->
@@ -72,14 +72,14 @@ class SettingsTest {
     void aReloadReachesTheServerAlsoIfNoFileHasChanged() throws Exception {
         try (Node a = new Node(base, "a")) {
             a.bootstrap();
-            a.ports().actions().apply(settings(Map.of()), Optional.empty());
+            a.apply(settings(Map.of()), Optional.empty());
             a.observe();
             String before = a.sql("SELECT pg_conf_load_time()");
             a.ports().actions().reload();
             eventually()
                     .until(
                             () -> {
-                                a.ports().actions().apply(settings(Map.of()), Optional.empty());
+                                a.apply(settings(Map.of()), Optional.empty());
                                 return !a.sql("SELECT pg_conf_load_time()").equals(before);
                             });
         }
@@ -146,7 +146,7 @@ class SettingsTest {
             a.sql("SELECT pg_create_physical_replication_slot('foreign_one', true)");
             Settings settings =
                     settings(Map.of("ignore_slots", List.of(Map.of("name", "foreign_one"))));
-            a.ports().actions().apply(settings, Optional.of(view(a, Map.of())));
+            a.apply(settings, Optional.of(view(a, Map.of())));
             eventually()
                     .until(
                             () ->
@@ -170,13 +170,13 @@ class SettingsTest {
             a.sql("SELECT pg_create_physical_replication_slot('b', true)");
             b.useSlots = true;
             Settings settings = settings(Map.of());
-            b.ports().actions().apply(settings, Optional.of(view(a, Map.of())));
+            b.apply(settings, Optional.of(view(a, Map.of())));
             eventually().until(() -> slots(b).containsKey("node_2"));
             Lsn before = slots(b).get("node_2");
             a.sql("CREATE TABLE t AS SELECT generate_series(1, 1000) x");
             Lsn target = a.observe().status().orElseThrow().position();
             eventually().until(() -> !target.after(b.observe().status().orElseThrow().replayed()));
-            b.ports().actions().apply(settings, Optional.of(view(a, Map.of("node_2", target))));
+            b.apply(settings, Optional.of(view(a, Map.of("node_2", target))));
             eventually().until(() -> slots(b).get("node_2").equals(target));
             assertThat(target.after(before)).isTrue();
         }
@@ -247,7 +247,7 @@ class SettingsTest {
             b.mustRun(new PostgresAction.Promote(0));
             assertThat(b.observe().role()).isEqualTo(Role.PRIMARY);
             b.parameters.put("work_mem", "7MB");
-            b.ports().actions().apply(settings(Map.of("x", 1)), Optional.empty());
+            b.apply(settings(Map.of("x", 1)), Optional.empty());
             eventually().until(() -> b.sql("SHOW work_mem").equals("7MB"));
             assertThat(b.observe().pendingRestart()).isEmpty();
             // PostgreSQL 12 keeps primary_conninfo until its next start, and logs that.

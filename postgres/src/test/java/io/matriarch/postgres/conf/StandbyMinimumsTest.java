@@ -87,6 +87,6 @@ class StandbyMinimumsTest {
 
     private static void apply(Node node, String connections) {
         node.parameters.put("max_connections", connections);
-        node.ports().actions().apply(QUICK, Optional.empty());
+        node.apply(QUICK, Optional.empty());
     }
 }

@@ -64,7 +64,7 @@ final class Diagnoses {
         Class<?>[] types =
                 Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         PostgresConfig changed = PostgresConfig.class.getConstructor(types).newInstance(values);
-        node.effective = document -> changed;
+        node.effective = () -> changed;
         node.reopen();
     }
 }

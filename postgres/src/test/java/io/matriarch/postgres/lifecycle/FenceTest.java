@@ -233,7 +233,7 @@ class FenceTest {
     }
 
     private static Killer killer(Node node) {
-        ServerParts parts = new ServerParts(node.setup());
+        ServerParts parts = new ServerParts(node);
         return new Killer(parts.tracker);
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.lifecycle;
 
+import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.ProcFs;
@@ -17,6 +18,7 @@ final class GuardedPrimary implements AutoCloseable {
     final Node node;
     final Guardian guardian;
     final ServerProcess postmaster;
+    private final ServerParts parts;
 
     GuardedPrimary(Node node) {
         this(node, Node.GUARDIAN);
@@ -32,14 +34,11 @@ final class GuardedPrimary implements AutoCloseable {
                 new LocalPostgresSetup(
                         usual.memberName(),
                         usual.scope(),
-                        usual.effective(),
-                        usual.bootstrap(),
                         usual.commandPrefix(),
                         usual.serverLog(),
-                        Optional.of(guardianProgram),
-                        usual.watchdog());
+                        Optional.of(guardianProgram));
 
-        ServerParts parts = new ServerParts(setup);
+        parts = new ServerParts(setup, node.startupConfig());
         guardian =
                 new Guardian(
                         parts.installation,
@@ -47,6 +46,12 @@ final class GuardedPrimary implements AutoCloseable {
                         parts.lifecycle,
                         parts.dcs,
                         Runnable::run);
+    }
+
+    void reload(WatchdogConfig watchdog) {
+        node.watchdog = watchdog;
+        parts.installation.configure(
+                parts.installation.get().effective().next(node.startupConfig().local()));
     }
 
     /** Reports a renewal with the margins of the HA loop, and returns when the lease expires. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.config.WatchdogConfig.Mode;
+import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
@@ -248,6 +249,7 @@ class GuardianTest {
         Path device = Files.createFile(base.resolve("stand-in"));
         try (Node a = primary()) {
             a.watchdog = new WatchdogConfig(Mode.REQUIRED, device.toString(), 5, true);
+            a.apply(Settings.defaults(), Optional.empty());
             prove(a, LONG);
             eventually().until(() -> keepalives(device).equals("1"));
             prove(a, LONG);

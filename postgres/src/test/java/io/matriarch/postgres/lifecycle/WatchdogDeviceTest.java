@@ -51,7 +51,7 @@ class WatchdogDeviceTest {
             assertThat(commands()).isEqualTo("Ctimeout=15\nCtimeout=115\n");
 
             primary.guardian.release();
-            primary.node.watchdog = config(Mode.REQUIRED, -1);
+            primary.reload(config(Mode.REQUIRED, -1));
             primary.renew(40);
             assertThat(commands()).endsWith("Ctimeout=115\nVCtimeout=20\n");
         }
@@ -61,7 +61,7 @@ class WatchdogDeviceTest {
     void modeOffClosesAnOpenDevice() throws Exception {
         try (GuardedPrimary primary = primary(5)) {
             primary.renew(30);
-            primary.node.watchdog = config(Mode.OFF, 5);
+            primary.reload(config(Mode.OFF, 5));
             primary.renew(30);
             primary.renew(30);
             assertThat(device()).content().endsWith("V");

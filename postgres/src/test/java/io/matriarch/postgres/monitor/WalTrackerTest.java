@@ -18,7 +18,6 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.server.LocalPostgresSetup;
 import io.matriarch.postgres.server.ServerParts;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.nio.file.Files;
@@ -105,9 +104,8 @@ class WalTrackerTest {
      * a received position, no WAL receiver, and the timeline of the replayed WAL.
      */
     private static Optional<WalPosition> afterTheWalReceiverEnded(Node node, Lsn received) {
-        LocalPostgresSetup setup = node.setup();
 
-        ServerParts parts = new ServerParts(setup);
+        ServerParts parts = new ServerParts(node);
         PostgresStatus status = status(node);
         assertThat(status.received()).isEqualTo(received);
         assertThat(status.latestEnd()).isEqualTo(Lsn.ZERO);

@@ -7,7 +7,6 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.server.LocalPostgresSetup;
 import io.matriarch.postgres.server.ServerParts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,8 +48,7 @@ class PausedReplayTest {
 
     /** What an old server needs, which does not end a pause for a promotion. */
     private static void resumesByItself(Node node) throws Exception {
-        LocalPostgresSetup setup = node.setup();
-        ServerParts parts = new ServerParts(setup);
+        ServerParts parts = new ServerParts(node);
         new PausedReplay(parts.installation).resume();
         assertThat(node.sql("SELECT pg_is_wal_replay_paused()")).isEqualTo("f");
         node.sql("SELECT pg_wal_replay_pause()");

@@ -28,7 +28,7 @@ class DiscardedWalTest {
     @TempDir Path base;
 
     private static CurrentInstallation installation(Node node) {
-        return new ServerParts(node.setup()).installation;
+        return new ServerParts(node).installation;
     }
 
     @Test

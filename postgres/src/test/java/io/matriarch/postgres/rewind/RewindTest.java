@@ -12,7 +12,6 @@ import io.matriarch.postgres.Node;
 import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.LocalPostgresSetup;
 import io.matriarch.postgres.server.ServerParts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,8 +132,7 @@ class RewindTest {
         try (Node a = new Node(base, "a")) {
             Path wal = Files.createDirectories(a.data().resolve("pg_wal"));
             UnfinishedCopyTest.own(wal);
-            LocalPostgresSetup setup = a.setup();
-            MissingWal missing = new MissingWal(new ServerParts(setup).installation);
+            MissingWal missing = new MissingWal(new ServerParts(a).installation);
             String output =
                     "pg_rewind: error: could not open file \"%s/%s\": No such file or directory\n"
                             .formatted(wal, name);

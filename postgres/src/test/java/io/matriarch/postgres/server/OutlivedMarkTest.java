@@ -76,7 +76,7 @@ class OutlivedMarkTest {
 
     /** As a daemon leaves it that is killed before the last step of its work. */
     private static UnfinishedCopy leftBy(Node node, UnfinishedCopy.Work work) {
-        ServerParts parts = new ServerParts(node.setup());
+        ServerParts parts = new ServerParts(node);
         parts.memberFiles.unfinished().begin(work);
         return parts.memberFiles.unfinished();
     }
@@ -106,24 +106,22 @@ class OutlivedMarkTest {
     }
 
     private static void seen(Node node, Optional<String> initialize, Optional<String> leader) {
-        node.ports()
-                .actions()
-                .apply(
-                        Settings.defaults(),
-                        Optional.of(
-                                new ClusterView(
-                                        initialize,
-                                        Optional.empty(),
-                                        Optional.empty(),
-                                        leader,
-                                        new TreeMap<>(Map.of(node.name, node.member(Role.PRIMARY))),
-                                        Optional.empty(),
-                                        Optional.empty(),
-                                        SyncState.NONE,
-                                        Optional.empty(),
-                                        Optional.empty(),
-                                        ClusterStatus.NONE,
-                                        Map.of(),
-                                        Snapshot.empty(0))));
+        node.apply(
+                Settings.defaults(),
+                Optional.of(
+                        new ClusterView(
+                                initialize,
+                                Optional.empty(),
+                                Optional.empty(),
+                                leader,
+                                new TreeMap<>(Map.of(node.name, node.member(Role.PRIMARY))),
+                                Optional.empty(),
+                                Optional.empty(),
+                                SyncState.NONE,
+                                Optional.empty(),
+                                Optional.empty(),
+                                ClusterStatus.NONE,
+                                Map.of(),
+                                Snapshot.empty(0))));
     }
 }

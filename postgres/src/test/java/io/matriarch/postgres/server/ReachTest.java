@@ -78,7 +78,6 @@ class ReachTest {
             assertThat(a.ports().observation().connUrl()).contains(a.url());
 
             a.sql("CREATE DATABASE app");
-            a.ports().actions().reload();
             eventually()
                     .until(
                             () -> {
@@ -101,6 +100,6 @@ class ReachTest {
     }
 
     private static void apply(Node node) {
-        node.ports().actions().apply(Settings.defaults(), Optional.empty());
+        node.apply(Settings.defaults(), Optional.empty());
     }
 }

@@ -1,9 +1,14 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.engine.config.BootstrapConfig;
+import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.WatchdogConfig;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.dynamic.PostgresSettings;
+import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.config.value.Places;
+import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.Commands;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,6 +21,13 @@ public final class ServerParts {
     /** The name of the cluster in the release samples. */
     private static final String SCOPE = "2024";
 
+    private static final LocalConfig ANY =
+            ConfigLoader.loadForCtl(
+                            Optional.empty(),
+                            ConfigLoader.inline("etcd3: {host: dcs}"),
+                            Optional.of(SCOPE))
+                    .config();
+
     public final CurrentInstallation installation;
     public final PostmasterTracker tracker;
     public final ServerLifecycle lifecycle;
@@ -23,12 +35,14 @@ public final class ServerParts {
     public final ParameterOverrides overrides;
     public final MemberFiles memberFiles;
 
-    public ServerParts(LocalPostgresSetup setup) {
+    public ServerParts(Node node) {
+        this(node.setup(), node.startupConfig());
+    }
+
+    public ServerParts(LocalPostgresSetup setup, EffectiveConfig config) {
         installation =
                 new CurrentInstallation(
-                        setup,
-                        new Commands(setup.commandPrefix(), Runnable::run),
-                        setup.effective().apply(Map.of()));
+                        setup, new Commands(setup.commandPrefix(), Runnable::run), config);
         tracker = new PostmasterTracker(installation);
         lifecycle =
                 new ServerLifecycle(
@@ -46,16 +60,34 @@ public final class ServerParts {
         section.put("data_dir", dataDirectory.toString());
         PostgresConfig config =
                 PostgresSettings.merge(section, new Places(Map.of(), "test"), Map.of()).config();
-        LocalPostgresSetup setup =
+        return new ServerParts(
                 new LocalPostgresSetup(
-                        member,
-                        SCOPE,
-                        document -> config,
-                        Optional::empty,
-                        List.of(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        () -> WatchdogConfig.OFF);
-        return new ServerParts(setup);
+                        member, SCOPE, List.of(), Optional.empty(), Optional.empty()),
+                EffectiveConfig.atStartup(
+                        local(config, Map.of(), Optional.empty(), WatchdogConfig.OFF), Map.of()));
+    }
+
+    /** The parts of a member's file that this module reads. A section replaces {@code config}. */
+    public static LocalConfig local(
+            PostgresConfig config,
+            Map<String, Object> section,
+            Optional<BootstrapConfig> bootstrap,
+            WatchdogConfig watchdog) {
+        return new LocalConfig(
+                ANY.name(),
+                ANY.scope(),
+                ANY.restapi(),
+                ANY.ctl(),
+                ANY.dcs(),
+                bootstrap,
+                Optional.of(config),
+                ANY.tags(),
+                watchdog,
+                ANY.log(),
+                section,
+                ANY.poolers(),
+                ANY.restore(),
+                ANY.site(),
+                Map.of());
     }
 }

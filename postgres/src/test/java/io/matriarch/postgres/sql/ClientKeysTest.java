@@ -121,14 +121,14 @@ class ClientKeysTest {
                                 "echo \"$*\" >>\"$0\"; exec \"$@\"",
                                 commands.toString()));
                 PostgresConfig config = withKeys(node.config(), files);
-                node.effective = document -> config;
+                node.effective = () -> config;
                 node.reopen();
             }
             a.mustRun(new PostgresAction.Bootstrap());
             requireCertificates(a);
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             b.mustRun(new PostgresAction.Promote(0));
-            PostgresConfig config = b.effective.apply(Map.of());
+            PostgresConfig config = b.effective.get();
             try (var connection = Sql.unhurried(Addresses.local(config, config.superuser()))) {
                 connection.createStatement().execute("CHECKPOINT");
             }

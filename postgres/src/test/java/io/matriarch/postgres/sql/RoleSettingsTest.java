@@ -53,7 +53,7 @@ class RoleSettingsTest {
                     .until(
                             () -> {
                                 b.observe();
-                                b.ports().actions().apply(Settings.defaults(), Optional.empty());
+                                b.apply(Settings.defaults(), Optional.empty());
                                 return ruled(b).equals("{as_primary}");
                             });
             b.useUnixSocketRepl = true;

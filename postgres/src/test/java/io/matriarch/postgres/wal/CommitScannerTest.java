@@ -72,7 +72,7 @@ class CommitScannerTest {
     }
 
     private static List<String> tables(CommitSummary summary) throws SQLException {
-        PostgresConfig config = node.setup().effective().apply(Map.of());
+        PostgresConfig config = node.config();
         return TableNames.of(
                 Addresses.local(config, config.superuser()),
                 summary.relations(),

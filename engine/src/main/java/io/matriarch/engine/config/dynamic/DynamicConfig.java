@@ -62,21 +62,6 @@ public final class DynamicConfig {
         return new Adjusted(settings, config.warnings);
     }
 
-    /**
-     * The settings with which a daemon starts and opens its DCS client.
-     *
-     * @param saved what the previous daemon had in effect; if it is empty or invalid, {@code
-     *     bootstrap.dcs} applies
-     */
-    public static Settings atStartup(Map<String, Object> bootstrap, Map<String, Object> saved) {
-        Settings initial = settings(bootstrap).settings();
-        try {
-            return saved.isEmpty() ? initial : settings(saved).settings();
-        } catch (ConfigException e) {
-            return initial; // The HA loop logs the reason.
-        }
-    }
-
     private Settings settings() {
         long loopWait = timing("loop_wait");
         long retryTimeout = timing("retry_timeout");

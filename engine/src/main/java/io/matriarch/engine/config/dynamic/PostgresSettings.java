@@ -78,11 +78,19 @@ public final class PostgresSettings {
             return new Effective(own, List.of());
         }
         Places places = new Places(Map.of(), DYNAMIC);
-        return merge(local.postgresqlSection(), places, document);
+        return merge(local.postgresqlSection(), places, document, local.tunedParameters());
     }
 
     public static Effective merge(
             Map<String, Object> local, Places places, Map<String, Object> document) {
+        return merge(local, places, document, Map.of());
+    }
+
+    private static Effective merge(
+            Map<String, Object> local,
+            Places places,
+            Map<String, Object> document,
+            Map<String, Object> tuned) {
         List<String> warnings = new ArrayList<>();
         Map<String, Object> dynamic = section(document.get("postgresql"), "postgresql");
         Map<String, Object> merged = new LinkedHashMap<>(dynamic);
@@ -96,6 +104,7 @@ public final class PostgresSettings {
         Map<String, Object> shared = section(dynamic.get("parameters"), "postgresql.parameters");
         Map<String, Object> own = section(local.get("parameters"), "postgresql.parameters");
         Map<String, Object> parameters = parameters(shared, own, warnings);
+        tuned.forEach(parameters::putIfAbsent);
         Optional<OtherSite> site = OtherSite.of(document);
         if (site.isEmpty() && SlotSettings.of(document).decodes()) {
             // The leader must keep the catalog rows that the logical slots of a standby need.

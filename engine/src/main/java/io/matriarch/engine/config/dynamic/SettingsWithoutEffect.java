@@ -1,8 +1,6 @@
 package io.matriarch.engine.config.dynamic;
 
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.BootstrapConfig;
-import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import io.matriarch.engine.config.value.GucNumber;
@@ -27,22 +25,6 @@ public final class SettingsWithoutEffect {
             String more = place + (place.isEmpty() || remark.isEmpty() ? "" : ": ") + remark;
             return path + (more.isEmpty() ? "" : " (" + more + ")");
         }
-    }
-
-    /**
-     * Settings that protect data, are on and cannot be kept: nobody should found or take over a
-     * cluster on their strength.
-     *
-     * @param document the dynamic configuration; while it is empty, what the cluster would be
-     *     founded with counts
-     */
-    public static List<String> unkept(LocalConfig local, Map<String, Object> document) {
-        Map<String, Object> shared =
-                document.isEmpty()
-                        ? local.bootstrap().map(BootstrapConfig::dcs).orElse(Map.of())
-                        : document;
-        return local.watchdog().obstacle(DynamicConfig.settings(shared).settings()).stream()
-                .toList();
     }
 
     /** What to say of a dynamic configuration: one sentence at most. */

@@ -168,7 +168,8 @@ final class LocalDocument {
                 top.section("postgresql").values(),
                 PoolersSection.read(top.section("poolers")),
                 RestoreSection.read(top.section("restore")),
-                site());
+                site(),
+                Map.of());
     }
 
     private String name() {
@@ -235,7 +236,8 @@ final class LocalDocument {
                 top.section("postgresql").values(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     private Scope scope(Optional<String> cluster, Optional<String> namespace) {

@@ -54,6 +54,7 @@ final class FaultChecks {
             case MISSING_SLOT -> missingSlot();
             case SERVER_FILE -> serverFile();
             case MEMBER_FILE -> memberFile();
+            case DYNAMIC_CONFIG -> dynamicConfig();
             case FAILING_DUTY -> failingDuty();
             case SOME_POOLERS -> poolers();
             case ALL_POOLERS -> poolers().critical();
@@ -207,6 +208,15 @@ final class FaultChecks {
                         "the daemon of %s could not reload its configuration, and keeps the old one"
                                 .formatted(name))
                 .withRemedy("the daemon's log has the whole error; " + correctAndReload());
+    }
+
+    private Finding dynamicConfig() {
+        return Finding.of(
+                        ProblemCode.MEMBER_CONFIG_INVALID,
+                        "the daemon of %s has rejected the dynamic configuration, and keeps the last valid one"
+                                .formatted(name))
+                .withRemedy(
+                        "correct the value with \"matriarchctl edit-config\"; until then, no other change takes effect");
     }
 
     private Finding failingDuty() {

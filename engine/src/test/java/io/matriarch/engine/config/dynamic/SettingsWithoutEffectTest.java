@@ -3,7 +3,6 @@ package io.matriarch.engine.config.dynamic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.config.load.ConfigLoader;
 import java.io.IOException;
@@ -89,30 +88,6 @@ class SettingsWithoutEffectTest {
                         "");
         assertThat(loaded.warnings()).isEmpty();
         assertThat(loaded.config().watchdog().mode()).isEqualTo(WatchdogConfig.Mode.OFF);
-        assertThat(SettingsWithoutEffect.unkept(loaded.config(), Map.of())).isEmpty();
-    }
-
-    private static final String NO_DEVICE =
-            "watchdog.mode: required (/dev/none does not exist or is not writable)";
-
-    @Test
-    void whatAClusterWouldBeFoundedWithCountsUntilItHasAConfiguration() throws IOException {
-        LocalConfig local =
-                load(
-                                "watchdog: {mode: require, device: /dev/none}\n"
-                                        + "bootstrap: {dcs: {short_ttl: 4}}",
-                                "")
-                        .config();
-        assertThat(SettingsWithoutEffect.unkept(local, Map.of()))
-                .singleElement()
-                .asString()
-                .contains("a lease of 4 s is too short");
-        assertThat(SettingsWithoutEffect.unkept(local, Map.of("ttl", 30)))
-                .containsExactly(NO_DEVICE);
-        assertThat(SettingsWithoutEffect.unkept(local, Map.of("short_ttl", 3)))
-                .containsExactly(
-                        "watchdog.mode: required (a lease of 3 s is too short for a safety_margin"
-                                + " of 5 s)");
     }
 
     @Test

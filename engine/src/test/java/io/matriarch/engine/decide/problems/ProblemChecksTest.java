@@ -597,6 +597,7 @@ class ProblemChecksTest {
                         Fault.Kind.SERVER_FILE,
                         "warning postgres_config_invalid",
                         "before any restart"),
+                fault(Fault.Kind.DYNAMIC_CONFIG, "warning member_config_invalid", "edit-config"),
                 fault(Fault.Kind.MEMBER_FILE, "warning member_config_invalid", "reload demo a"),
                 fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
                 fault(Fault.Kind.SOME_POOLERS, "warning pooler_failing", "pgbouncer.ini"),

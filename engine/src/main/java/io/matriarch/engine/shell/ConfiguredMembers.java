@@ -1,4 +1,4 @@
-package io.matriarch.daemon.wiring;
+package io.matriarch.engine.shell;
 
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.RestApiConfig;

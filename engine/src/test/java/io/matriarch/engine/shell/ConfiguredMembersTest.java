@@ -1,9 +1,9 @@
-package io.matriarch.daemon.wiring;
+package io.matriarch.engine.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.matriarch.engine.config.PlugIns;
+import io.matriarch.engine.config.load.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,8 +59,6 @@ class ConfiguredMembersTest {
                 """
                         .formatted(directory.resolve("data"));
         Path file = Files.writeString(directory.resolve("node1.yml"), common + sections);
-        return new LocalFile(Optional.of(file), Map.of(), false, PlugIns.NONE)
-                .options(Map.of())
-                .configuredMembers();
+        return ConfiguredMembers.of(ConfigLoader.load(Optional.of(file), Map.of(), false).config());
     }
 }

@@ -1,0 +1,99 @@
+package io.matriarch.postgres;
+
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionProgress;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.archive.UnarchivedWal;
+import io.matriarch.postgres.conf.Recovery;
+import io.matriarch.postgres.lifecycle.Starter;
+import io.matriarch.postgres.lifecycle.Stopper;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.replication.Follower;
+import io.matriarch.postgres.server.Callbacks;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLifecycle;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The actions that start and stop the server, with their callbacks. */
+record StartStopActions(
+        Supplier<Installation> installation,
+        PostmasterTracker tracker,
+        ServerLifecycle lifecycle,
+        Starter starter,
+        Stopper stopper,
+        Follower follower,
+        UnarchivedWal unarchived,
+        Callbacks callbacks) {
+    private static final Logger log = LoggerFactory.getLogger(StartStopActions.class);
+
+    ActionResult startPrimary(Duration timeout, Cancellation cancellation) {
+        Role before = lifecycle.role();
+        ActionResult result = starter.start(Role.PRIMARY, Recovery.NONE, timeout, cancellation);
+        callbackAfter(result, Callbacks.Event.ON_START);
+        if (result instanceof ActionResult.Failed && tracker.postmaster().isEmpty()) {
+            lifecycle.report(ServerLifecycle.Event.PRIMARY_LOST);
+            // The callback removes what routes clients here, such as a virtual IP address.
+            if (before == Role.PRIMARY || before == Role.PROMOTED) {
+                callbacks.call(Callbacks.Event.ON_ROLE_CHANGE, Role.DEMOTED);
+            }
+        }
+        return result;
+    }
+
+    ActionResult startStandby(PostgresAction.StartStandby it, Cancellation cancellation) {
+        unarchived.save(cancellation);
+        if (cancellation.cancelled()) {
+            return new ActionResult.Cancelled();
+        }
+        ActionResult result = follower.startStandby(it.upstream(), it.timeout(), cancellation);
+        unarchived.archiveInBackground();
+        return result;
+    }
+
+    ActionResult stop(
+            PostgresAction.Stop it, Consumer<ActionProgress> progress, Cancellation cancellation) {
+        boolean ran = tracker.postmaster().isPresent();
+        Role role = lifecycle.role();
+        ActionResult result =
+                stopper.stop(it.mode(), it.checkpointFirst(), it.budget(), progress, cancellation);
+        if (ran && result.succeeded()) {
+            callbacks.call(Callbacks.Event.ON_STOP, role);
+        }
+        return result;
+    }
+
+    ActionResult restart(Duration timeout, Cancellation cancellation) {
+        boolean standby = installation.get().directory().standbyConfigured();
+        boolean leads = lifecycle.role() == Role.STANDBY_LEADER;
+        Role role = !standby ? Role.PRIMARY : leads ? Role.STANDBY_LEADER : Role.REPLICA;
+        Recovery recovery =
+                standby ? Recovery.standbyOf(follower.configuredUpstream()) : Recovery.NONE;
+        lifecycle.report(ServerLifecycle.Event.RESTART_BEGUN);
+        ActionResult stopped =
+                stopper.stop(StopMode.FAST, true, Optional.empty(), p -> {}, cancellation);
+        if (!stopped.succeeded()) {
+            return stopped;
+        }
+        ActionResult result = starter.start(role, recovery, timeout, cancellation);
+        callbackAfter(result, Callbacks.Event.ON_RESTART);
+        if (result instanceof ActionResult.Failed failed) {
+            log.error("restart failed ({})", failed.reason());
+            lifecycle.report(ServerLifecycle.Event.RESTART_FAILED);
+        }
+        return result;
+    }
+
+    private void callbackAfter(ActionResult result, Callbacks.Event event) {
+        if (result.succeeded()) {
+            callbacks.call(event, lifecycle.role());
+        }
+    }
+}
