@@ -63,7 +63,10 @@ final class RestoreLab implements AfterEachCallback {
         return leader;
     }
 
-    /** Gives all hosts this locale, such as {@code ru_RU.CP1251}. Call before the start. */
+    /**
+     * Gives all hosts and databases this locale, such as {@code ru_RU.CP1251}. Call before the
+     * start.
+     */
     void useHostLocale(String locale) {
         hostLocale = locale;
     }
@@ -85,6 +88,7 @@ final class RestoreLab implements AfterEachCallback {
             members.shell(
                     "localedef -i %s locales/%s"
                             .formatted(hostLocale.replace(".", " -f "), hostLocale));
+            cluster.node("node1").editConfiguration("encoding: UTF8", "locale: " + hostLocale);
         }
         List<String> recipe = recipeForAnotherTool();
         members.script("restore-backup", recipe.get(1));

@@ -108,8 +108,7 @@ class Windows1251ClusterTest {
                         .contains(file.getValue());
             }
             assertThat(node.value("show work_mem")).isEqualTo("5MB");
-            assertThat(node.value("select octet_length(current_setting('app.included'))"))
-                    .isEqualTo("15");
+            assertThat(node.value("show app.included")).isEqualTo("включённый файл");
             assertThat(node.request("GET", "/explain", "").body()).doesNotContain("duty_failing");
         }
         return leader;

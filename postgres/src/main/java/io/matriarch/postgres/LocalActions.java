@@ -142,7 +142,7 @@ record LocalActions(
     }
 
     @Override
-    public void reload() {
+    public void requestReload() {
         configuration.requestReload();
     }
 

@@ -437,7 +437,7 @@ final class PostgresWiring {
                                         new HeldServer.Actions(
                                                 actionPort::runForProcedure, lanes.action()),
                                         next -> actionPort.apply(next, Optional.empty()),
-                                        actionPort::reload,
+                                        actionPort::requestReload,
                                         awaited,
                                         cluster));
         ports =

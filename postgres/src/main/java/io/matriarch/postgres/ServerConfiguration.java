@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Role;
@@ -34,7 +35,7 @@ final class ServerConfiguration {
 
     /** What the configuration files of a running server depend on. */
     private record FileInputs(
-            long configNumber,
+            PostgresConfig config,
             Optional<ServerProcess> server,
             Role role,
             Optional<StandbyNames> awaited,
@@ -49,6 +50,10 @@ final class ServerConfiguration {
     private final Reloader reloader;
     private final WalFetchState walFetch;
     private final Callbacks callbacks;
+
+    /** A requested reload is due only when the configuration that belongs to it has arrived. */
+    private final AtomicBoolean reloadRequested = new AtomicBoolean();
+
     private final AtomicBoolean reloadDue = new AtomicBoolean();
 
     /** A server whose pending restarts are unknown until its next reload. */
@@ -80,6 +85,10 @@ final class ServerConfiguration {
     /** Takes the configuration of a cycle at once, so that the next action already has it. */
     void accept(EffectiveConfig config, Optional<ClusterView> view, boolean actionRuns) {
         installation.configure(config);
+        if (reloadRequested.get()) {
+            reloadDue.set(true);
+            reloadRequested.set(false);
+        }
         Settings settings = config.settings();
         boolean guarded = view.filter(seen -> !seen.sync().isEmpty()).isPresent();
         boolean standby =
@@ -95,12 +104,12 @@ final class ServerConfiguration {
 
     /** The next cycle reloads the server, even if no file has changed. */
     void requestReload() {
-        reloadDue.set(true);
+        reloadRequested.set(true);
     }
 
     /** The dynamic configuration that the server has loaded; empty while a reload is due. */
     Optional<Map<String, Object>> applied() {
-        return reloadDue.get() ? Optional.empty() : applied;
+        return reloadRequested.get() || reloadDue.get() ? Optional.empty() : applied;
     }
 
     void checkOwner(Duty.Cycle cycle) throws IOException {
@@ -179,7 +188,7 @@ final class ServerConfiguration {
 
     private FileInputs fileInputs(EffectiveConfig config) {
         return new FileInputs(
-                config.number(),
+                config.postgresql(),
                 tracker.postmaster(),
                 lifecycle.role(),
                 overrides.awaited(),

@@ -58,6 +58,20 @@ class RoutineDutiesTest {
             await(() -> faults().isEmpty());
             assertThat(ident).content().contains("alice");
             assertThat(cache).isRegularFile();
+
+            // Maintenance mode must not undo the operator's emergency edit.
+            Files.writeString(ident, "map bob postgres\n");
+            Map<String, Object> paused = Map.of("pause", true);
+            cluster.apply(a, paused);
+            eventually()
+                    .until(
+                            () ->
+                                    a.ports()
+                                            .observation()
+                                            .appliedConfig()
+                                            .filter(it -> it.containsKey("pause"))
+                                            .isPresent());
+            assertThat(ident).content().contains("bob");
         }
     }
 

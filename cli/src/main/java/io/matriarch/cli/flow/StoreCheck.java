@@ -6,7 +6,6 @@ import io.matriarch.cli.client.StoreAccess;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
@@ -150,8 +149,7 @@ public final class StoreCheck {
                     ClusterCodec.view(reader.read(store.cluster(), within(CtlSession.PATIENCE)))
                             .config()
                             .orElse(Map.of());
-            Settings settings = DynamicConfig.settings(dynamic).settings();
-            timing = new DcsSettings(settings.ttl(), settings.loopWait(), settings.retryTimeout());
+            timing = DynamicConfig.settings(dynamic).settings().dcsTiming();
             return Optional.empty();
         } catch (DcsException e) {
             return Optional.of(e);

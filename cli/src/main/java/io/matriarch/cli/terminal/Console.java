@@ -44,7 +44,8 @@ public final class Console {
      * @param terminal whether a person sits in front: both input and output are a terminal
      */
     public Console(InputStream in, PrintStream out, PrintStream err, boolean terminal) {
-        this.in = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+        this.in =
+                new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
         this.out = out;
         this.err = err;
         this.terminal = terminal;

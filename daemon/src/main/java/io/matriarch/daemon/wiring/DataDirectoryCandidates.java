@@ -4,6 +4,8 @@ import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.EncodedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -92,10 +94,18 @@ public final class DataDirectoryCandidates {
     /** A pipe has been read already, and a second read could block. */
     private static String read(Path file) {
         try {
-            return Files.isRegularFile(file) ? EncodedText.read(file) : "";
+            return Files.isRegularFile(file) ? readAnyBytes(file) : "";
         } catch (IOException | ConfigException e) {
             LOG.debug("could not read file \"{}\"", file, e);
             return "";
+        }
+    }
+
+    private static String readAnyBytes(Path file) throws IOException {
+        try {
+            return EncodedText.read(file);
+        } catch (CharacterCodingException e) {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         }
     }
 

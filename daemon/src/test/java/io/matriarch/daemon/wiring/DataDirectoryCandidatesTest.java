@@ -3,6 +3,7 @@ package io.matriarch.daemon.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -36,6 +37,16 @@ class DataDirectoryCandidatesTest {
                         DataDirectoryCandidates.find(
                                 Optional.empty(), Map.of("PATRONI_CONFIGURATION", text)))
                 .containsExactly(DATA);
+    }
+
+    @Test
+    void searchesAFileThatIsNotUtf8() throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("node.yml"),
+                        "# société\npostgresql:\n  data_dir: " + DATA,
+                        StandardCharsets.ISO_8859_1);
+        assertThat(DataDirectoryCandidates.find(Optional.of(file), Map.of())).containsExactly(DATA);
     }
 
     @Test

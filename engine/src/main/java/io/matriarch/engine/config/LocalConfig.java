@@ -20,7 +20,8 @@ import java.util.Optional;
  * @param dcs the one store section
  * @param bootstrap used once per cluster; absent if the section is missing: then this member never
  *     bootstraps
- * @param postgresql the local server; absent for a file that only the ctl reads
+ * @param postgresql the section of that name, merged with an empty dynamic configuration; absent
+ *     for a file that only the ctl reads
  * @param tags as published
  * @param watchdog the device that resets a machine on which nothing runs any more
  * @param log logging

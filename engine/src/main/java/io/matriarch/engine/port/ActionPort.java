@@ -25,7 +25,7 @@ public interface ActionPort {
      * The next {@link #apply} reloads the server even if no configuration file has changed. A file
      * that they name may have changed, such as a certificate.
      */
-    default void reload() {}
+    default void requestReload() {}
 
     /**
      * Sets {@code synchronous_standby_names}, also for later starts. An event follows the reload.

@@ -159,6 +159,7 @@ public final class ProcedureRunner {
         return new RunFacts(
                 me,
                 view,
+                lastView,
                 run,
                 responses,
                 clock.unreachable(),

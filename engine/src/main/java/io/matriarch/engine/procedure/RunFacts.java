@@ -12,6 +12,7 @@ import java.util.Optional;
 /**
  * The input of a procedure's decision. The members were asked after the DCS was read.
  *
+ * @param loopView the last read of the HA loop, which can be older
  * @param members those that have responded, and this one
  * @param unreachable the other members of the run, and how long each has not responded
  * @param last the result of this member's last step
@@ -23,6 +24,7 @@ import java.util.Optional;
 public record RunFacts(
         String me,
         ClusterView view,
+        Optional<ClusterView> loopView,
         MaintenanceRun run,
         Map<String, MemberProgress> members,
         Map<String, Duration> unreachable,

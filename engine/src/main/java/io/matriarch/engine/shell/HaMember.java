@@ -193,7 +193,7 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
         scheduler.execute(
                 () -> {
                     loop.inputs.configuration.setLocal(local);
-                    postgres.actions().reload();
+                    postgres.actions().requestReload();
                     loop.poll();
                 });
     }

@@ -1,6 +1,7 @@
 package io.matriarch.engine.upgrade;
 
 import io.matriarch.engine.config.dynamic.LockTableSize;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
@@ -49,25 +50,28 @@ final class ForwardSteps {
                     own.hasBegunOutage()
                             ? f.run(UpgradeStep.STOP_LEADER)
                             : f.runIf(f.all(f::isPrepared), UpgradeStep.PAUSE_POOLERS);
-            case STOPPED -> convert(f);
+            case STOPPED -> f.run(UpgradeStep.CONVERT);
             case BUILT ->
                     f.all(name -> f.hasReached(name, Phase.STOPPED)) ? start(f) : Directive.WAIT;
             default -> start(f);
         };
     }
 
-    /** The old version has stopped, so a changed setting causes no pending restart there. */
-    private static Directive convert(UpgradeFacts f) {
-        Map<String, Object> defaults =
-                LockTableSize.patch(f.raw().view().config().orElseThrow(), f.order().plan().to());
-        return defaults.isEmpty()
-                ? f.run(UpgradeStep.CONVERT)
-                : Directive.Write.of(f.raw().run()).patching(defaults);
-    }
-
     private static Directive start(UpgradeFacts f) {
+        // Only now has the old version stopped on all members. The start uses the HA loop's copy.
+        Map<String, Object> defaults = missingDefaults(f, f.raw().view());
+        if (!defaults.isEmpty()) {
+            return Directive.Write.of(f.raw().run()).patching(defaults);
+        }
+        if (!f.raw().loopView().map(view -> missingDefaults(f, view)).orElse(Map.of()).isEmpty()) {
+            return Directive.WAIT;
+        }
         return f.bringUpPrimary(UpgradeStep.START)
                 .orElseGet(() -> f.isPaused() ? f.setPause(false) : f.run(UpgradeStep.RELEASE));
+    }
+
+    private static Map<String, Object> missingDefaults(UpgradeFacts f, ClusterView view) {
+        return LockTableSize.patch(view.config().orElse(Map.of()), f.order().plan().to());
     }
 
     private static Directive ofStandby(UpgradeFacts f, UpgradeState own) {

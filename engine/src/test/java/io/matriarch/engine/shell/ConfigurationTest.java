@@ -1,6 +1,7 @@
 package io.matriarch.engine.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
@@ -52,7 +53,12 @@ class ConfigurationTest {
     @Test
     void anInvalidSavedConfigurationIsIgnored() {
         assertThat(start(local(""), Map.of("ttl", "soon"), dcs).settings().ttl()).hasSeconds(40);
-        assertThat(start(local(""), WRONG_TYPE, dcs).settings().ttl()).hasSeconds(40);
+    }
+
+    @Test
+    void aSavedConfigurationThatOnlyThisFileCannotUseEndsTheDaemon() {
+        assertThatThrownBy(() -> start(local(""), WRONG_TYPE, dcs))
+                .hasMessageContainingAll("patroni.dynamic.json", "callbacks");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.postgres.conf.ArchiveCommand;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.NativeText;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.PostmasterTracker;
@@ -42,9 +43,10 @@ public final class ArchiveBackfill {
     private static final String SERVER =
             """
             SELECT pg_catalog.current_setting('archive_mode') <> 'off',
-                   pg_catalog.current_setting('archive_command'),
+                   %s,
                    pg_catalog.left(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 8)
-            """;
+            """
+                    .formatted(Sql.bytesOf("pg_catalog.current_setting('archive_command')"));
 
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
@@ -135,7 +137,10 @@ public final class ArchiveBackfill {
             row.next();
             timeline = Integer.parseInt(row.getString(3), 16);
             return row.getBoolean(1) && timeline > 1
-                    ? Optional.of(row.getString(2))
+                    ? Optional.of(
+                            NativeText.requireIntact(
+                                    "archive_command",
+                                    new String(row.getBytes(2), NativeText.CHARSET)))
                     : Optional.empty();
         }
     }

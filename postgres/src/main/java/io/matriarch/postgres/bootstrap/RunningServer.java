@@ -41,7 +41,9 @@ public record RunningServer(
     private static final String INVALID_ENCODING = "22021|22P05";
 
     private static final String SETTINGS =
-            "SELECT name, current_setting(name) FROM pg_settings WHERE name IN ('data_directory',"
+            "SELECT name, "
+                    + Sql.bytesOf("current_setting(name)")
+                    + " FROM pg_settings WHERE name IN ('data_directory',"
                     + " 'port', 'listen_addresses', 'cluster_name', 'unix_socket_directories')"
                     + " OR context <> 'internal' AND setting <> '(disabled)' AND source IN"
                     + " ('configuration file', 'command line', 'environment variable')";
@@ -81,9 +83,11 @@ public record RunningServer(
             Map<String, String> settings = new TreeMap<>();
             try (ResultSet rows = statement.executeQuery(SETTINGS)) {
                 while (rows.next()) {
-                    settings.put(rows.getString(1), rows.getString(2));
+                    settings.put(rows.getString(1), LosslessText.decode(rows.getBytes(2)));
                 }
             }
+            // YAML cannot hold such a value. It stays in effect through the server's own files.
+            settings.values().removeIf(value -> !isUnicode(value));
             return new RunningServer(
                     new LinkedHashMap<>(keys),
                     settings,

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.NativeText;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -46,7 +47,8 @@ public final class StoppedSettings {
                             + "\" with postgres -C: "
                             + result.lastLine());
         }
-        return Optional.of(result.output().trim()).filter(value -> !value.isEmpty());
+        return Optional.of(NativeText.requireIntact(name, result.output().trim()))
+                .filter(value -> !value.isEmpty());
     }
 
     /** The same for a setting that one can do without. */

@@ -70,14 +70,14 @@ final class StatusQuery {
               CASE WHEN wr.latest_end_lsn IS NOT NULL THEN wr.received_tli END,
               wr.status,
               wr.latest_end_lsn::text,
-              pg_catalog.current_setting('restore_command'),
+              pg_catalog.current_setting('restore_command') <> '',
               pg_catalog.current_setting('primary_conninfo'),
               pg_catalog.current_setting('primary_slot_name'),
               pg_catalog.to_char(pg_catalog.pg_postmaster_start_time(),
                                  'YYYY-MM-DD HH24:MI:SS.USTZH:TZM'),
               pg_catalog.current_setting('server_version_num')::int,
               (SELECT pg_catalog.json_agg(pg_catalog.json_build_object(
-                        'usename', r.rolname, 'application_name', a.application_name,
+                        'usename', %5$s, 'application_name', a.application_name,
                         'client_addr', a.client_addr, 'state', ws.state,
                         'sync_state', ws.sync_state, 'sync_priority', ws.sync_priority))
                  FROM pg_catalog.pg_stat_get_wal_senders() ws
@@ -130,7 +130,8 @@ final class StatusQuery {
                 written,
                 Sql.literal(Sql.WAL_SENDER_SESSION),
                 Sql.literal(Sql.REPLICATION_CHECK),
-                SlotColumns.text(version));
+                SlotColumns.text(version),
+                Sql.sendable("r.rolname"));
     }
 
     /**
@@ -182,7 +183,7 @@ final class StatusQuery {
                         Optional.ofNullable(row.getString(8)),
                         "streaming".equals(row.getString(10)),
                         lsn(row, 11),
-                        !Optional.ofNullable(row.getString(12)).orElse("").isEmpty(),
+                        row.getBoolean(12),
                         senders(row.getString(17), members),
                         new SynchronousStandbys(
                                 StandbyNames.parse(row.getString(21)),

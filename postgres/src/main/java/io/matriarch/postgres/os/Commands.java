@@ -3,7 +3,6 @@ package io.matriarch.postgres.os;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -324,7 +323,7 @@ public final class Commands {
                     kept.write(buffer, 0, n);
                     for (int i = 0; i < n; i++) {
                         if (buffer[i] == '\n') {
-                            lines.accept(line.toString(StandardCharsets.UTF_8));
+                            lines.accept(line.toString(NativeText.CHARSET));
                             line.reset();
                         } else {
                             line.write(buffer[i]);
@@ -332,7 +331,7 @@ public final class Commands {
                     }
                 }
             }
-            return kept.toString(StandardCharsets.UTF_8);
+            return kept.toString(NativeText.CHARSET);
         } catch (IOException e) {
             return "(could not read the output: " + ErrorText.of(e) + ")";
         }

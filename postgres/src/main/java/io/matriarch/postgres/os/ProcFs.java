@@ -3,7 +3,6 @@ package io.matriarch.postgres.os;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -122,7 +121,12 @@ public final class ProcFs {
 
     /** Where it works, also if that directory was removed meanwhile. */
     public static Optional<Path> directory(long pid) {
-        return link(pid, "cwd").map(path -> Path.of(path.toString().replace(DELETED, "")));
+        return link(pid, "cwd")
+                .map(
+                        path ->
+                                path.toString().contains(DELETED)
+                                        ? Path.of(path.toString().replace(DELETED, ""))
+                                        : path);
     }
 
     public static List<Long> children(long pid) {
@@ -234,7 +238,7 @@ public final class ProcFs {
 
     public static Optional<String> text(Path file) {
         try {
-            return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
+            return Optional.of(new String(Files.readAllBytes(file), NativeText.CHARSET));
         } catch (IOException e) {
             if (gone(e)) {
                 return Optional.empty();

@@ -65,8 +65,8 @@ public final class HeldServer {
     private final ProcedureCluster cluster;
 
     /**
-     * @param configure applies the dynamic configuration, which the HA loop does not do for a
-     *     stopped server
+     * @param configure applies the configuration, which the HA loop does for a stopped server only
+     *     before an action of its own
      */
     public HeldServer(
             String procedure,

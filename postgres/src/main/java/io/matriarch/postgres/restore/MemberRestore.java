@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -109,7 +110,8 @@ public final class MemberRestore {
         directory.begin(order);
         RestoreState state = state().orElseThrow();
         LiveSteps live = new LiveSteps(installation, directory, server, cluster, cancellation);
-        if ((step == RestoreStep.REPLAY || step == RestoreStep.PREPARE) && !server.isRunning()) {
+        if (Set.of(RestoreStep.FETCH, RestoreStep.REPLAY, RestoreStep.PREPARE).contains(step)
+                && !server.isRunning()) {
             server.configure(); // The operator may have changed a setting for the restored data.
         }
         switch (step) {

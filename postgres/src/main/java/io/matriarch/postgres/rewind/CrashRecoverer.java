@@ -7,6 +7,7 @@ import io.matriarch.postgres.conf.LastStart;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.NativeText;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
@@ -139,6 +140,8 @@ public final class CrashRecoverer {
     /** What the last start was given; archiving on but failing keeps all WAL where it is. */
     public static Map<String, String> options(String postmasterOpts) {
         Map<String, String> options = new TreeMap<>(LastStart.parse(postmasterOpts).options());
+        // Java cannot pass such bytes to a program. The configuration files apply instead.
+        options.values().removeIf(value -> !NativeText.CHARSET.newEncoder().canEncode(value));
         options.put("archive_mode", "on");
         options.put("archive_command", "false");
         return options;

@@ -2,10 +2,10 @@ package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.os.SignedProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,7 +123,7 @@ public record ProgramRunner(
         try {
             Commands.Result result =
                     executeShort(name, inShell("exec \"$@\" >\"$0\"", file, words));
-            return new Output(result, new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+            return new Output(result, LosslessText.read(file));
         } finally {
             Files.deleteIfExists(file);
         }

@@ -4,6 +4,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.SlotSettings.Decoding;
 import io.matriarch.engine.replication.ReplicationSlot;
+import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
 /** Lists the replication slots of a server. */
 final class SlotQuery {
     private static final String LIST =
-            "SELECT slot_name, database, plugin, active, restart_lsn::text,"
+            "SELECT slot_name, %s, plugin, active, restart_lsn::text,"
                     + " confirmed_flush_lsn::text, xmin IS NOT NULL, catalog_xmin::text, %s, %s"
                     + " FROM pg_catalog.pg_replication_slots WHERE NOT temporary";
 
@@ -25,6 +26,7 @@ final class SlotQuery {
         int major = sql.getMetaData().getDatabaseMajorVersion();
         String text =
                 LIST.formatted(
+                        Sql.sendable("database"),
                         PostgresFeature.SLOT_WAL_STATUS.isIn(major)
                                 ? "wal_status = 'lost'"
                                 : "false",

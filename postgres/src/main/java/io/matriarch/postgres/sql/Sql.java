@@ -303,6 +303,26 @@ public final class Sql {
         return text.contains("\\") ? " E" + quoted.replace("\\", "\\\\") : quoted;
     }
 
+    /**
+     * An expression for the bytes of a setting or a name. As text, they would be converted from the
+     * encoding of the database, which they need not have.
+     */
+    public static String bytesOf(String expression) {
+        return "pg_catalog.replace(%s::text, %s, %s)::bytea"
+                .formatted(expression, literal("\\"), literal("\\\\"));
+    }
+
+    /**
+     * An expression for a name that cannot fail the whole query. A database in SQL_ASCII refuses to
+     * send bytes that are not UTF-8, so these are escaped.
+     */
+    public static String sendable(String expression) {
+        String utf8 =
+                "^([\\x01-\\x7f]|[\\xc2-\\xdf][\\x80-\\xbf]|[\\xe0-\\xef][\\x80-\\xbf]{2}|[\\xf0-\\xf4][\\x80-\\xbf]{3})*$";
+        return "CASE WHEN pg_catalog.getdatabaseencoding() <> 'SQL_ASCII' THEN %1$s::text WHEN %1$s ~ %2$s THEN %1$s::text ELSE pg_catalog.encode(%3$s, 'escape') END"
+                .formatted(expression, literal(utf8), bytesOf(expression));
+    }
+
     /** The connection is gone or was refused, as opposed to a statement that failed. */
     public static boolean connectionLost(SQLException failure) {
         String state = failure.getSQLState();

@@ -8,9 +8,13 @@ import io.matriarch.postgres.conf.ConfigLine;
 import io.matriarch.postgres.conf.ConfigPaths;
 import io.matriarch.postgres.conf.ParameterTrial;
 import io.matriarch.postgres.conf.UsableParameters;
+import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.procedure.PrivateServer;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -46,10 +50,11 @@ record ServerSettings(List<String> lines) {
 
     private static final String FILES =
             """
-    SELECT pg_catalog.lower(name), setting, sourcefile = pg_catalog.current_setting('config_file'),
-           sourcefile LIKE '%/postgresql.auto.conf'
+    SELECT pg_catalog.lower(name), %s, sourcefile = pg_catalog.current_setting('config_file'),
+           sourcefile LIKE '%%/postgresql.auto.conf'
     FROM pg_catalog.pg_file_settings WHERE name IS NOT NULL AND setting IS NOT NULL ORDER BY seqno
-    """;
+    """
+                    .formatted(Sql.bytesOf("setting"));
 
     /** What a primary of this version gets when the daemon starts it with this program. */
     static ServerSettings of(
@@ -63,7 +68,7 @@ record ServerSettings(List<String> lines) {
             while (row.next()) {
                 if (!(mainIsGenerated && row.getBoolean(3))) {
                     (row.getBoolean(4) ? alterSystem : values)
-                            .put(row.getString(1), row.getString(2));
+                            .put(row.getString(1), LosslessText.decode(row.getBytes(2)));
                 }
             }
         }
@@ -97,8 +102,10 @@ record ServerSettings(List<String> lines) {
         values.putIfAbsent("ssl_key_file", "server.key");
         values.replaceAll(
                 (name, value) ->
-                        name.matches("ssl_.*_(file|dir)") && !value.isEmpty()
-                                ? installation.get().dataPath().resolve(value).toString()
+                        name.matches("ssl_.*_(file|dir)")
+                                        && !value.isEmpty()
+                                        && !value.startsWith("/")
+                                ? installation.get().dataPath() + "/" + value
                                 : value);
         return new ServerSettings(
                         values.entrySet().stream()
@@ -115,6 +122,10 @@ record ServerSettings(List<String> lines) {
                 major,
                 installation.setup().scope(),
                 Role.PRIMARY);
+    }
+
+    Path writeTo(Path file) throws IOException {
+        return Files.write(file, LosslessText.encode(String.join("\n", lines) + "\n"));
     }
 
     ServerSettings forPrivateServer() {

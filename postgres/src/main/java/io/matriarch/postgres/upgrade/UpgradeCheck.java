@@ -225,7 +225,9 @@ final class UpgradeCheck {
         List<String> files =
                 Sql.column(
                         server,
-                        "SELECT DISTINCT pg_catalog.unnest(ARRAY[sourcefile, setting]) FROM pg_catalog.pg_file_settings WHERE setting IS NOT NULL");
+                        "SELECT DISTINCT pg_catalog.encode("
+                                + Sql.bytesOf("path")
+                                + ", 'escape') FROM pg_catalog.pg_file_settings, pg_catalog.unnest(ARRAY[sourcefile, setting]) path WHERE setting IS NOT NULL");
         for (DebianCluster old : DebianCluster.endangering(directory.data(), to)) {
             if (old.isUsedBy(installation.get().config()) || !Files.isWritable(old.directory())) {
                 report.obstacles.add(old.danger() + "; " + old.remedy(installation.get().config()));

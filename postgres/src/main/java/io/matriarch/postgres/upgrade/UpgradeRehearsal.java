@@ -8,7 +8,6 @@ import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -81,10 +80,7 @@ final class UpgradeRehearsal {
 
     private void tryConfiguration(UpgradeServer server) throws IOException, SQLException {
         // This also validates the values that the scratch server does not get.
-        Path file =
-                Files.write(
-                        server.tools().directory().resolve("member.conf"),
-                        server.settings().lines());
+        Path file = server.settings().writeTo(server.tools().directory().resolve("member.conf"));
         Commands.Result result =
                 server.tools()
                         .attempt(

@@ -7,7 +7,6 @@ import io.matriarch.postgres.procedure.PatientLogin;
 import io.matriarch.postgres.procedure.PrivateServer;
 import io.matriarch.spi.Deadline;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -60,7 +59,7 @@ record UpgradeServer(
     private List<String> ownSettings() throws IOException {
         List<String> all = new ArrayList<>(forced);
         Path file = tools.directory().resolve("private" + major + ".conf");
-        all.add("config_file=" + Files.write(file, settings.forPrivateServer().lines()));
+        all.add("config_file=" + settings.forPrivateServer().writeTo(file));
         all.addAll(ISOLATION);
         all.addAll(LoginTriggers.off(major));
         return all;

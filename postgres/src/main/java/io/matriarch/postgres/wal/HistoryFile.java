@@ -2,6 +2,7 @@ package io.matriarch.postgres.wal;
 
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.os.LosslessText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,11 @@ public final class HistoryFile {
                         new HistoryLine(
                                 Integer.parseUnsignedInt(fields[0]),
                                 Lsn.parse(fields[1].trim()),
-                                fields.length > 2 ? fields[2] : "",
+                                fields.length > 2
+                                        ? new String(
+                                                LosslessText.encode(fields[2]),
+                                                StandardCharsets.UTF_8)
+                                        : "",
                                 Optional.empty(),
                                 Optional.empty()));
             }
@@ -36,7 +41,7 @@ public final class HistoryFile {
 
     /** The reason in a line may name a restore point, in any encoding. */
     public static String text(Path file) throws IOException {
-        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        return LosslessText.read(file);
     }
 
     /** Of a server that has always been on its first timeline there is none. */

@@ -75,7 +75,7 @@ class SettingsTest {
             a.apply(settings(Map.of()), Optional.empty());
             a.observe();
             String before = a.sql("SELECT pg_conf_load_time()");
-            a.ports().actions().reload();
+            a.ports().actions().requestReload();
             eventually()
                     .until(
                             () -> {

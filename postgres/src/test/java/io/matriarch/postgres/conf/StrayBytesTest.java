@@ -11,11 +11,14 @@ import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
 import io.matriarch.postgres.bootstrap.RunningServer;
+import io.matriarch.postgres.server.ServerParts;
+import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +97,62 @@ class StrayBytesTest {
             append(a, "pg_hba.conf", "local all иван peer\n");
             assertThatThrownBy(() -> RunningServer.ask(dsn, Map.of(), password))
                     .hasMessageContaining("hba_file is not valid UTF-8");
+        }
+    }
+
+    /** Such a database refuses to send text that is not UTF-8. */
+    @Test
+    void namesAndSettingsFailNoQueryInSqlAscii() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.initdbOptions =
+                    List.of(
+                            "--encoding=SQL_ASCII",
+                            "--locale=C",
+                            "--auth=scram-sha-256",
+                            "--no-sync");
+            a.parameters.put("wal_level", "logical");
+            a.bootstrap();
+            append(a, "postgresql.base.conf", "restore_command = 'cp /архив/%f %p'\n" + SETTING);
+            a.sql("CREATE DATABASE app");
+            try (Connection app = a.connect("app")) {
+                Sql.column(
+                        app, "SELECT pg_create_logical_replication_slot('app', 'test_decoding')");
+            }
+            a.sql("UPDATE pg_database SET datname = E'\\xe1\\xe0\\xe7\\xe0' WHERE datname = 'app'");
+            a.mustRun(new PostgresAction.Restart(LIMIT));
+
+            assertThat(a.observe().status().orElseThrow().archiveRecovery()).isTrue();
+            new Cluster(a).with("b").apply(a, Map.of());
+            eventually()
+                    .until(
+                            () ->
+                                    a.sql(
+                                            "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'b'"),
+                            "1"::equals);
+            assertThat(a.sql("SELECT " + Sql.sendable("'база'::name"))).isEqualTo("база");
+
+            String dsn = "host=127.0.0.1 user=postgres port=" + a.port;
+            assertThat(
+                            RunningServer.ask(
+                                            dsn,
+                                            Map.of(),
+                                            a.config().superuser().password().orElseThrow())
+                                    .settings())
+                    .containsKey("wal_level")
+                    .doesNotContainKey("restore_command");
+            ServerParts parts = new ServerParts(a);
+            ConfigFiles files =
+                    new ConfigFiles(
+                            parts.installation,
+                            parts.tracker,
+                            parts.dcs,
+                            parts.overrides,
+                            parts.memberFiles);
+            assertThatThrownBy(
+                            () ->
+                                    new StoppedSettings(parts.installation, files)
+                                            .get("restore_command"))
+                    .hasMessageContaining("\"restore_command\": its value is not valid UTF-8");
         }
     }
 

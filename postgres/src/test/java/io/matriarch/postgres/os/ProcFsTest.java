@@ -29,6 +29,24 @@ class ProcFsTest {
         assertThat(ProcFs.exists(ProcessHandle.current().pid())).isTrue();
     }
 
+    /** A daemon finds its predecessor's guardian and programs by the data directory. */
+    @Test
+    void argumentsAndVariablesMayHaveAnyLetter() throws Exception {
+        Process process =
+                new ProcessBuilder(
+                                "sh",
+                                "-c",
+                                "export DIR=$(printf '/\\321\\205'); exec sh -c 'echo; read x' $DIR")
+                        .start();
+        try {
+            process.inputReader().readLine();
+            assertThat(ProcFs.words(process.pid())).contains("/х");
+            assertThat(ProcFs.environment(process.pid())).contains("DIR=/х");
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
     @Test
     void anErrorOfTheKernelDoesNot() {
         // Reading a directory is the failure that also root gets.

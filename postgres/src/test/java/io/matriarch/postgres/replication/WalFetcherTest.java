@@ -78,7 +78,7 @@ class WalFetcherTest {
         assertThat(reason(beyond))
                 .contains(beyond.end() + " on", target.end() + " on", "is valid only up to");
         local.parameters.put("work_mem", "5MB");
-        local.ports().actions().reload();
+        local.ports().actions().requestReload();
         cluster.apply(local, Map.of());
         eventually().until(() -> local.sql("SHOW work_mem").equals("5MB"));
         assertThat(local.sql("SHOW primary_slot_name")).isEmpty();

@@ -52,7 +52,7 @@ class ReachTest {
             assertThat(a.ports().observation().connUrl()).contains(a.url());
 
             a.parameters.put("unix_socket_directories", a.home.toString());
-            a.ports().actions().reload();
+            a.ports().actions().requestReload();
             apply(a);
             a.mustRun(new PostgresAction.Restart(LIMIT));
             LocalState restarted = a.observe();
@@ -91,7 +91,7 @@ class ReachTest {
             assertThat(a.observe().status()).isPresent();
 
             a.connectHost = "localhost";
-            a.ports().actions().reload();
+            a.ports().actions().requestReload();
             apply(a);
             assertThat(a.ports().observation().connUrl())
                     .as("needs no restart")

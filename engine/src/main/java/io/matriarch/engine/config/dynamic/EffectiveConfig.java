@@ -30,16 +30,19 @@ public record EffectiveConfig(
      * The configuration with which a daemon starts, until it has read the DCS.
      *
      * @param saved the dynamic configuration of the previous daemon; empty if there is none
+     * @throws ConfigException if its section {@code postgresql} has a value of a wrong type
      */
     public static EffectiveConfig atStartup(LocalConfig local, Map<String, Object> saved) {
-        try {
-            if (!saved.isEmpty()) {
+        if (!saved.isEmpty() && hasValidTiming(saved)) {
+            try {
                 return merge(1, local, saved, false);
+            } catch (ConfigException e) {
+                // With bootstrap.dcs, it could leave maintenance mode and synchronous mode.
+                throw new ConfigException(
+                        "invalid dynamic configuration in patroni.dynamic.json: "
+                                + e.getMessage()
+                                + "; override the value in this member's file until it is corrected in the DCS");
             }
-        } catch (ConfigException e) {
-            LOG.warn(
-                    "ignoring the dynamic configuration saved in the data directory: {}",
-                    e.getMessage());
         }
         Map<String, Object> first = local.bootstrap().map(BootstrapConfig::dcs).orElse(Map.of());
         Settings settings = DynamicConfig.settings(first).settings();
@@ -49,6 +52,18 @@ public record EffectiveConfig(
             // A member that joins a cluster does not need it.
             LOG.warn("ignoring bootstrap.dcs.postgresql: {}", e.getMessage());
             return new EffectiveConfig(1, local, settings, local.postgresql().orElseThrow(), true);
+        }
+    }
+
+    private static boolean hasValidTiming(Map<String, Object> saved) {
+        try {
+            DynamicConfig.settings(saved);
+            return true;
+        } catch (ConfigException e) {
+            LOG.warn(
+                    "ignoring the dynamic configuration saved in the data directory: {}",
+                    e.getMessage());
+            return false;
         }
     }
 

@@ -140,10 +140,12 @@ public final class PostgresSettings {
         throw new ConfigException(path + " must be a mapping of keys; correct it");
     }
 
-    /** Key by key; what is controlled never comes from the member. */
+    /**
+     * The member's own parameters override the dynamic ones, except {@link ControlledParameters}.
+     */
     private static Map<String, Object> parameters(
             Map<String, Object> shared, Map<String, Object> own, List<String> warnings) {
-        // As the server takes names: of two spellings the member's must not stand beside the other.
+        // PostgreSQL ignores the case of a name.
         Map<String, Object> parameters = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (Map<String, Object> layer : List.of(shared, own)) {
             layer.forEach(

@@ -216,7 +216,7 @@ final class FaultChecks {
                         "the daemon of %s has rejected the dynamic configuration, and keeps the last valid one"
                                 .formatted(name))
                 .withRemedy(
-                        "correct the value with \"matriarchctl edit-config\"; until then, no other change takes effect");
+                        "correct the value with \"matriarchctl edit-config\"; until then, no other change of the dynamic configuration takes effect");
     }
 
     private Finding failingDuty() {
