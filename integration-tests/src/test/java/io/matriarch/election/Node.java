@@ -13,6 +13,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -60,7 +61,11 @@ public final class Node {
     }
 
     public List<String> logLines(String part) throws IOException {
-        return Files.readAllLines(log()).stream().filter(line -> line.contains(part)).toList();
+        // PostgreSQL writes to the same file, in any encoding.
+        return new String(Files.readAllBytes(log()), StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.contains(part))
+                .toList();
     }
 
     public void clearLog() throws IOException {

@@ -59,7 +59,7 @@ class Windows1251ClusterTest {
         lab.members.ctl("restart", "demo", "--force").succeed();
         verify();
 
-        cluster.switchover(first, second);
+        lab.members.ctl("switchover", "demo", "--candidate", second.name(), "--force").succeed();
         assertThat(verify()).isSameAs(second);
 
         loseAndDiverge(second);
@@ -75,11 +75,16 @@ class Windows1251ClusterTest {
         lab.restore("--to-time", time, "--promote").succeed();
         lab.members.expectOnly(commits);
         assertThat(verify().value("select count(*) from orders")).isEqualTo("1000");
+        lab.restore("--finish").succeed();
 
+        Path callback =
+                lab.members.script(
+                        "on-upgrade",
+                        "[ $2 = primary ] || exit 0; cd $(dirname $0); " + lab.tool().upgrade);
+        lab.members.configure(Map.of("callbacks", Map.of("on_major_upgrade", callback.toString())));
         lab.members.ctl("upgrade", "demo", "--bin-dir", UpgradeLab.binDir(17), "--force").succeed();
         lab.members.ctl("upgrade", "demo", "--finish", "--force").succeed();
         lab.useVersion(17);
-        lab.members.shell(lab.tool().upgrade);
         verify();
     }
 

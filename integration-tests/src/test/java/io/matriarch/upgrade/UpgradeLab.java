@@ -299,7 +299,7 @@ public final class UpgradeLab implements AfterEachCallback {
     /** A command that runs as the members' user. */
     public record Command(Process process, Path log) {
         public String output() throws IOException {
-            return Files.readString(log);
+            return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
         }
 
         public int await() throws InterruptedException {
