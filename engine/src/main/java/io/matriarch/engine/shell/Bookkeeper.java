@@ -1,6 +1,7 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.decide.rules.LeaderStatus;
 import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.decide.rules.Upkeep;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -47,6 +49,9 @@ final class Bookkeeper {
     private final Map<String, Lsn> failsafeSlots = new TreeMap<>();
 
     private LeaderStatus lastStatus = LeaderStatus.NONE;
+
+    /** The number of the configuration that PostgreSQL has last got after a cycle. */
+    private OptionalLong applied = OptionalLong.empty();
 
     Bookkeeper(
             Scheduler scheduler,
@@ -117,12 +122,20 @@ final class Bookkeeper {
         }
     }
 
-    /** Without the DCS, slots advance only to the positions that other members have sent. */
+    /**
+     * Without the DCS, slots advance only to the positions that other members have sent. A reload
+     * of the member's file takes effect, if PostgreSQL's side knows the members from an earlier
+     * cycle.
+     */
     private void configure(Situation s) {
         Optional<ClusterView> view = failsafeSlots.isEmpty() ? s.view() : s.view().or(s::lastView);
-        if (view.isPresent()) {
-            ClusterView shown = withFailsafeSlots(retained.shownTo(s.me().name(), view.get()));
-            postgres.actions().apply(configuration.current(), Optional.of(shown));
+        EffectiveConfig config = configuration.current();
+        if (view.isPresent() || applied.orElse(config.number()) != config.number()) {
+            applied = OptionalLong.of(config.number());
+            postgres.actions()
+                    .apply(
+                            config,
+                            view.map(it -> withFailsafeSlots(retained.shownTo(s.me().name(), it))));
         }
     }
 

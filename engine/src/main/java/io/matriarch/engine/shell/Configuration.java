@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Owns the {@link EffectiveConfig}, and merges it once for each change of the member's file or of
- * the dynamic configuration. An invalid dynamic configuration is rejected as a whole. A missing one
- * changes nothing, so that a wiped DCS does not end maintenance mode.
+ * the dynamic configuration. An invalid dynamic configuration is rejected as a whole, unless there
+ * is no last valid one. A missing one changes nothing, so that a wiped DCS does not end maintenance
+ * mode.
  *
  * <p>Runs on the loop's thread. Any thread may call {@link #current} and {@link #error}.
  */
@@ -118,6 +119,8 @@ final class Configuration {
         error = Optional.empty();
         if (dynamic.isPresent() && tryToUse(() -> current.next(local, dynamic.get()))) {
             ConfigChange.warnings(dynamic.get()).forEach(LOG::warn);
+        } else if (dynamic.isPresent() && current.provisional()) {
+            tryToUse(() -> current.next(local, EffectiveConfig.validPart(local, dynamic.get())));
         } else if (local != current.local() || dynamic.isEmpty()) {
             tryToUse(() -> current.next(local));
         }

@@ -1,13 +1,13 @@
 package io.matriarch.engine.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.port.StorePort;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -51,14 +51,23 @@ class ConfigurationTest {
     }
 
     @Test
-    void anInvalidSavedConfigurationIsIgnored() {
-        assertThat(start(local(""), Map.of("ttl", "soon"), dcs).settings().ttl()).hasSeconds(40);
-    }
-
-    @Test
-    void aSavedConfigurationThatOnlyThisFileCannotUseEndsTheDaemon() {
-        assertThatThrownBy(() -> start(local(""), WRONG_TYPE, dcs))
-                .hasMessageContainingAll("patroni.dynamic.json", "callbacks");
+    void withoutALastValidConfigurationOnlyTheInvalidValuesAreLeftOut() {
+        Map<String, Object> invalid =
+                Map.of(
+                        "loop_wait",
+                        "soon",
+                        "pause",
+                        true,
+                        "postgresql",
+                        Map.of("callbacks", "none", "pg_hba", List.of("host all all all reject")));
+        Configuration fromDcs = start(local(""), Map.of(), dcs);
+        fromDcs.setDynamic(invalid);
+        assertThat(fromDcs.error()).isPresent();
+        for (Configuration configuration : List.of(fromDcs, start(local(""), invalid, dcs))) {
+            assertThat(configuration.settings().pause()).isTrue();
+            assertThat(configuration.current().postgresql().pgHba())
+                    .containsExactly("host all all all reject");
+        }
     }
 
     @Test

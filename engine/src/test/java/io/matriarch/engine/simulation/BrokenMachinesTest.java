@@ -34,6 +34,15 @@ class BrokenMachinesTest {
     }
 
     @Test
+    void aReloadReachesPostgresWithoutTheDcs() {
+        standby.storeLink().cutRequests();
+        stage.awaitRules(353);
+        standby.configure(Node.Mending.NONE);
+        stage.pass(15);
+        assertThat(standby.server().applied.orElseThrow().usePgRewind()).isFalse();
+    }
+
+    @Test
     void dataThatCannotTellWhoseItIsStaysStopped() {
         standby.server().tempo().illegibleControl = true;
         standby.server().crash();

@@ -453,6 +453,7 @@ final class ModelPostgres implements PostgresPort {
         Settings settings = config.settings();
         // Parameters have no effect in the model.
         server.remember(settings.document());
+        server.applied = Optional.of(config.postgresql());
         StandbyNames names = server.commits().names();
         StandbyNames next = names.onStandby(settings.synchronous());
         if (server.phase() == Server.Phase.STANDBY && !next.equals(names)) {

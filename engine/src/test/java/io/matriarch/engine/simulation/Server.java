@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.Term;
@@ -78,6 +79,10 @@ final class Server {
     private Optional<Agreement> agreement = Optional.empty();
     private Map<String, String> failsafe = Map.of();
     private Map<String, Object> remembered = Map.of();
+
+    /** The section postgresql that the daemon has last applied. */
+    Optional<PostgresConfig> applied = Optional.empty();
+
     private Map<String, Lsn> slotTargets = Map.of();
     private Optional<TermFile> termFile = Optional.empty();
     private Map<String, String> formerMembers = Map.of();

@@ -169,10 +169,21 @@ public final class Reloader {
             while (row.next()) {
                 String name = row.getString(1);
                 if (!PostgresParameters.isRecovery(name) && !name.equals("hot_standby")) {
-                    String next = wanted.containsKey(name) ? wanted.get(name) : fromFiles(name);
-                    String shown =
-                            PostgresParameters.display(next, row.getString(3), row.getString(4));
-                    pending.put(name, new PendingChange(row.getString(2), shown));
+                    String now = row.getString(2);
+                    String type = row.getString(3);
+                    String unit = row.getString(4);
+                    String next =
+                            PostgresParameters.display(wanted.getOrDefault(name, now), type, unit);
+                    // The change is in another file, unless the command line overrides that.
+                    if (next.equals(now)
+                            && !(wanted.containsKey(name)
+                                    && PostgresParameters.isOnCommandLine(name))) {
+                        next = PostgresParameters.display(fromFiles(name), type, unit);
+                    }
+                    // PostgreSQL keeps the flag after ALTER SYSTEM RESET.
+                    if (!next.equals(now)) {
+                        pending.put(name, new PendingChange(now, next));
+                    }
                 }
             }
         }
@@ -187,7 +198,7 @@ public final class Reloader {
         return pending;
     }
 
-    /** The value that a start would take, for a parameter that the daemon does not set. */
+    /** The value that a start would take from all files, including postgresql.auto.conf. */
     private String fromFiles(String name) {
         try {
             Commands.Result result =

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * How long the lease of this member is proven, left in the data directory for the daemon that may
@@ -36,6 +37,8 @@ public final class LeaseNote {
 
     /** Of the lane. */
     private Optional<Path> written = Optional.empty();
+
+    private boolean failing;
 
     /** What an earlier process left. */
     private volatile OptionalLong inherited;
@@ -104,10 +107,13 @@ public final class LeaseNote {
         try {
             long end = writesEndAt + BootClock.ahead();
             written = note.write(BootClock.boot(), "" + end).or(() -> written);
+            failing = false;
         } catch (IOException | IllegalArgumentException e) {
-            log.warn(
-                    "could not save the fencing deadline for a restart of the daemon: {}",
-                    ErrorText.of(e));
+            log.atLevel(failing ? Level.DEBUG : Level.WARN)
+                    .log(
+                            "could not save the fencing deadline for a restart of the daemon: {}",
+                            ErrorText.of(e));
+            failing = true;
         }
     }
 

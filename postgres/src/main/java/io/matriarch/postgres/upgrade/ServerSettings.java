@@ -95,8 +95,7 @@ record ServerSettings(List<String> lines) {
                 .removeIf(
                         name ->
                                 configured.containsKey(name)
-                                        && !PostgresParameters.commandLine(Map.of(name, ""))
-                                                .isEmpty());
+                                        && PostgresParameters.isOnCommandLine(name));
         values.putAll(alterSystem);
         values.putIfAbsent("ssl_cert_file", "server.crt");
         values.putIfAbsent("ssl_key_file", "server.key");

@@ -64,6 +64,20 @@ class SettingsTest {
             a.mustRun(new PostgresAction.Restart(LIMIT));
             assertThat(a.observe().pendingRestart()).isEmpty();
             assertThat(a.sql("SHOW max_connections")).isEqualTo("50");
+
+            // A restart would ignore the first, and the second is undone.
+            a.parameters.put("max_locks_per_transaction", "70");
+            for (String change :
+                    List.of(
+                            "SET max_connections = 77",
+                            "SET max_files_per_process = 500",
+                            "RESET max_files_per_process")) {
+                a.sql("ALTER SYSTEM " + change);
+                a.sql("SELECT pg_reload_conf()");
+            }
+            a.apply(settings(Map.of()), Optional.empty());
+            eventually().until(() -> !a.observe().pendingRestart().isEmpty());
+            assertThat(a.observe().pendingRestart()).containsOnlyKeys("max_locks_per_transaction");
         }
     }
 

@@ -1,11 +1,15 @@
 package io.matriarch.engine.config.dynamic;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.Settings;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,40 +34,58 @@ public record EffectiveConfig(
      * The configuration with which a daemon starts, until it has read the DCS.
      *
      * @param saved the dynamic configuration of the previous daemon; empty if there is none
-     * @throws ConfigException if its section {@code postgresql} has a value of a wrong type
+     * @throws ConfigException if a time in {@code bootstrap.dcs} is no number
      */
     public static EffectiveConfig atStartup(LocalConfig local, Map<String, Object> saved) {
-        if (!saved.isEmpty() && hasValidTiming(saved)) {
-            try {
-                return merge(1, local, saved, false);
-            } catch (ConfigException e) {
-                // With bootstrap.dcs, it could leave maintenance mode and synchronous mode.
-                throw new ConfigException(
-                        "invalid dynamic configuration in patroni.dynamic.json: "
-                                + e.getMessage()
-                                + "; override the value in this member's file until it is corrected in the DCS");
-            }
-        }
         Map<String, Object> first = local.bootstrap().map(BootstrapConfig::dcs).orElse(Map.of());
-        Settings settings = DynamicConfig.settings(first).settings();
-        try {
-            return merge(1, local, first, true);
-        } catch (ConfigException e) {
-            // A member that joins a cluster does not need it.
-            LOG.warn("ignoring bootstrap.dcs.postgresql: {}", e.getMessage());
-            return new EffectiveConfig(1, local, settings, local.postgresql().orElseThrow(), true);
-        }
+        DynamicConfig.settings(first);
+        return merge(1, local, validPart(local, saved.isEmpty() ? first : saved), saved.isEmpty());
     }
 
-    private static boolean hasValidTiming(Map<String, Object> saved) {
+    /**
+     * A dynamic configuration without the values that a merge would reject, each of which is
+     * logged. This is for a member that has no last valid configuration to keep. With {@code
+     * bootstrap.dcs} instead, it could leave synchronous mode, or undo changes of {@code pg_hba}.
+     */
+    public static Map<String, Object> validPart(LocalConfig local, Map<String, Object> dynamic) {
+        if (error(local, dynamic).isEmpty()) {
+            return dynamic;
+        }
+        Map<String, Object> valid = new LinkedHashMap<>(dynamic);
+        if (dynamic.get("postgresql") instanceof Map<?, ?> section) {
+            Map<String, Object> kept = new LinkedHashMap<>(Json.keyed(section));
+            kept.entrySet()
+                    .removeIf(
+                            it ->
+                                    isRejected(
+                                            local,
+                                            Map.of(
+                                                    "postgresql",
+                                                    Collections.singletonMap(
+                                                            it.getKey(), it.getValue()))));
+            valid.put("postgresql", kept);
+        }
+        valid.entrySet()
+                .removeIf(
+                        it ->
+                                isRejected(
+                                        local,
+                                        Collections.singletonMap(it.getKey(), it.getValue())));
+        return valid;
+    }
+
+    private static boolean isRejected(LocalConfig local, Map<String, Object> setting) {
+        Optional<String> error = error(local, setting);
+        error.ifPresent(text -> LOG.warn("ignoring an invalid dynamic setting: {}", text));
+        return error.isPresent();
+    }
+
+    private static Optional<String> error(LocalConfig local, Map<String, Object> dynamic) {
         try {
-            DynamicConfig.settings(saved);
-            return true;
+            merge(0, local, dynamic, false);
+            return Optional.empty();
         } catch (ConfigException e) {
-            LOG.warn(
-                    "ignoring the dynamic configuration saved in the data directory: {}",
-                    e.getMessage());
-            return false;
+            return Optional.of(e.getMessage());
         }
     }
 

@@ -128,6 +128,11 @@ public final class PostgresParameters {
                 .toList();
     }
 
+    /** Whether {@link #commandLine} has this parameter, which then overrides all files. */
+    public static boolean isOnCommandLine(String name) {
+        return ON_COMMAND_LINE.contains(name);
+    }
+
     /**
      * Whether a configured value means what the server has. What cannot be parsed on either side
      * differs.

@@ -224,7 +224,7 @@ final class FaultChecks {
                         ProblemCode.DUTY_FAILING,
                         "a routine task of the daemon on %s keeps failing".formatted(name))
                 .withRemedy(
-                        "fix the cause on %s; the daemon tries again in each HA loop cycle, so it needs no reload or restart"
+                        "fix the cause on %s; the daemon tries again in each HA loop cycle, so only a change of the member's file needs a reload"
                                 .formatted(name));
     }
 
