@@ -133,8 +133,11 @@ final class Configuration {
         } catch (ConfigException e) {
             error = Optional.of(e.getMessage());
             LOG.error(
-                    "Exception when setting dynamic_configuration: {}; the last valid configuration stays in effect",
-                    e.getMessage());
+                    "Exception when setting dynamic_configuration: {}; {}",
+                    e.getMessage(),
+                    current.provisional()
+                            ? "this member has no last valid configuration"
+                            : "the last valid configuration stays in effect");
             return false;
         }
     }

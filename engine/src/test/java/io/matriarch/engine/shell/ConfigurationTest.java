@@ -59,12 +59,20 @@ class ConfigurationTest {
                         "pause",
                         true,
                         "postgresql",
-                        Map.of("callbacks", "none", "pg_hba", List.of("host all all all reject")));
+                        Map.of(
+                                "callbacks",
+                                "none",
+                                "parameters",
+                                Map.of("archive_mode", "on", "auto_explain", Map.of("a", 1)),
+                                "pg_hba",
+                                List.of("host all all all reject")));
         Configuration fromDcs = start(local(""), Map.of(), dcs);
         fromDcs.setDynamic(invalid);
         assertThat(fromDcs.error()).isPresent();
         for (Configuration configuration : List.of(fromDcs, start(local(""), invalid, dcs))) {
             assertThat(configuration.settings().pause()).isTrue();
+            assertThat(configuration.current().postgresql().parameters())
+                    .containsEntry("archive_mode", "on");
             assertThat(configuration.current().postgresql().pgHba())
                     .containsExactly("host all all all reject");
         }

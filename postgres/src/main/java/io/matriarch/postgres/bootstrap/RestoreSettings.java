@@ -4,6 +4,8 @@ import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.conf.StoppedSettings;
+import io.matriarch.postgres.os.LosslessText;
+import io.matriarch.postgres.os.NativeText;
 import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.util.List;
@@ -136,7 +138,10 @@ final class RestoreSettings {
         Map<String, String> found = new TreeMap<>();
         for (List<String> names : List.of(TARGETS, OTHERS)) {
             for (String name : names) {
-                stopped.get(name).ifPresent(value -> found.put(name, value));
+                // The values are written to a file again, with the same bytes.
+                stopped.get(name)
+                        .map(value -> LosslessText.decode(value.getBytes(NativeText.CHARSET)))
+                        .ifPresent(value -> found.put(name, value));
             }
         }
         return found;

@@ -88,6 +88,10 @@ public record RunningServer(
             }
             // YAML cannot hold such a value. It stays in effect through the server's own files.
             settings.values().removeIf(value -> !isUnicode(value));
+            if (!settings.containsKey("data_directory")) {
+                throw new ConfigException(
+                        "the path of the server's data directory is not valid UTF-8; rename it");
+            }
             return new RunningServer(
                     new LinkedHashMap<>(keys),
                     settings,

@@ -23,8 +23,15 @@ public final class StoppedSettings {
         this.files = files;
     }
 
-    /** Empty if it is not set. Fails if PostgreSQL does not tell. */
+    /**
+     * Empty if it is not set. Fails if PostgreSQL does not tell, or if the value cannot be decoded.
+     */
     public Optional<String> get(String name) throws IOException {
+        return Optional.of(NativeText.requireIntact(name, read(name)))
+                .filter(value -> !value.isEmpty());
+    }
+
+    private String read(String name) throws IOException {
         Commands.Result result =
                 installation
                         .get()
@@ -47,14 +54,13 @@ public final class StoppedSettings {
                             + "\" with postgres -C: "
                             + result.lastLine());
         }
-        return Optional.of(NativeText.requireIntact(name, result.output().trim()))
-                .filter(value -> !value.isEmpty());
+        return result.output().trim();
     }
 
-    /** The same for a setting that one can do without. */
+    /** The same for a setting that one can do without. It may have been decoded with a loss. */
     public Optional<String> known(String name) {
         try {
-            return get(name);
+            return Optional.of(read(name)).filter(value -> !value.isEmpty());
         } catch (IOException e) {
             log.warn("{}", ErrorText.of(e));
             return Optional.empty();

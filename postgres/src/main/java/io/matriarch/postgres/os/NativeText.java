@@ -13,7 +13,9 @@ import java.util.Optional;
 public final class NativeText {
     /** The launcher replaces the locale C with C.UTF-8. */
     public static final Charset CHARSET =
-            Optional.of(Charset.forName(System.getProperty("native.encoding")))
+            Optional.of(System.getProperty("native.encoding"))
+                    .filter(Charset::isSupported)
+                    .map(Charset::forName)
                     .filter(charset -> !charset.equals(StandardCharsets.US_ASCII))
                     .orElse(StandardCharsets.UTF_8);
 

@@ -8,6 +8,7 @@ import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.NativeText;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
@@ -86,7 +87,10 @@ final class PgRewind {
         while (!result.ok()
                 && !fetches
                 && restoreCommand.isPresent()
-                && missingWal.fetch(result.output(), restoreCommand.get(), cancellation)) {
+                && missingWal.fetch(
+                        result.output(),
+                        NativeText.requireIntact("restore_command", restoreCommand.get()),
+                        cancellation)) {
             result = run(words, environment, cancellation);
         }
         return result;

@@ -34,7 +34,7 @@ public final class CurrentInstallation implements Supplier<Installation> {
                         new ServerFiles(commands.hasPrefix()),
                         new ControlDataCache(this));
         binaries = new BinDirOverride(this);
-        use(first);
+        rebuild(first);
     }
 
     @Override
@@ -47,7 +47,7 @@ public final class CurrentInstallation implements Supplier<Installation> {
         if (next.number() > newest.number()) {
             newest = next;
             if (!frozen) {
-                use(next);
+                rebuild(next);
             }
         }
     }
@@ -64,10 +64,10 @@ public final class CurrentInstallation implements Supplier<Installation> {
 
     private synchronized void freeze(boolean on) {
         frozen = on;
-        use(newest);
+        rebuild(newest);
     }
 
-    private synchronized void use(EffectiveConfig effective) {
+    private synchronized void rebuild(EffectiveConfig effective) {
         PostgresConfig next = effective.postgresql();
         current =
                 new Installation(
@@ -83,20 +83,20 @@ public final class CurrentInstallation implements Supplier<Installation> {
     /** A server runs at these addresses. The database that was found to work stays in use. */
     synchronized void reached(Reach next) {
         reach = Optional.of(reach.map(before -> next.with(before.database())).orElse(next));
-        use(current.effective());
+        rebuild(current.effective());
     }
 
     /** The daemon's own connections use this database from now on. */
     public synchronized void useDatabase(String name) {
         reach = Optional.of(reach.orElseGet(() -> Reach.of(current.configured())).with(name));
-        use(current.effective());
+        rebuild(current.effective());
     }
 
     /** See {@link BinDirOverride#use}. The lock is not held while this waits for the disk. */
     public void useBinaries(String directory) throws IOException {
         binaries.use(directory);
         synchronized (this) {
-            use(current.effective());
+            rebuild(current.effective());
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +35,16 @@ public record EffectiveConfig(
      * The configuration with which a daemon starts, until it has read the DCS.
      *
      * @param saved the dynamic configuration of the previous daemon; empty if there is none
-     * @throws ConfigException if a time in {@code bootstrap.dcs} is no number
+     * @throws ConfigException if {@code bootstrap.dcs} is needed, and a time in it is no number
      */
     public static EffectiveConfig atStartup(LocalConfig local, Map<String, Object> saved) {
+        if (!saved.isEmpty()) {
+            return merge(1, local, validPart(local, saved), false);
+        }
         Map<String, Object> first = local.bootstrap().map(BootstrapConfig::dcs).orElse(Map.of());
-        DynamicConfig.settings(first);
-        return merge(1, local, validPart(local, saved.isEmpty() ? first : saved), saved.isEmpty());
+        DynamicConfig.settings(
+                first); // Throws, so that no cluster is bootstrapped with such a time.
+        return merge(1, local, validPart(local, first), true);
     }
 
     /**
@@ -48,36 +53,38 @@ public record EffectiveConfig(
      * bootstrap.dcs} instead, it could leave synchronous mode, or undo changes of {@code pg_hba}.
      */
     public static Map<String, Object> validPart(LocalConfig local, Map<String, Object> dynamic) {
-        if (error(local, dynamic).isEmpty()) {
-            return dynamic;
-        }
-        Map<String, Object> valid = new LinkedHashMap<>(dynamic);
-        if (dynamic.get("postgresql") instanceof Map<?, ?> section) {
-            Map<String, Object> kept = new LinkedHashMap<>(Json.keyed(section));
-            kept.entrySet()
-                    .removeIf(
-                            it ->
-                                    isRejected(
-                                            local,
-                                            Map.of(
-                                                    "postgresql",
-                                                    Collections.singletonMap(
-                                                            it.getKey(), it.getValue()))));
-            valid.put("postgresql", kept);
-        }
-        valid.entrySet()
-                .removeIf(
-                        it ->
-                                isRejected(
-                                        local,
-                                        Collections.singletonMap(it.getKey(), it.getValue())));
-        return valid;
+        return error(local, dynamic).isEmpty()
+                ? dynamic
+                : validPart(local, dynamic, UnaryOperator.identity());
     }
 
-    private static boolean isRejected(LocalConfig local, Map<String, Object> setting) {
-        Optional<String> error = error(local, setting);
-        error.ifPresent(text -> LOG.warn("ignoring an invalid dynamic setting: {}", text));
-        return error.isPresent();
+    /**
+     * @param asDocument puts a part of this section at its place in an empty configuration
+     */
+    private static Map<String, Object> validPart(
+            LocalConfig local,
+            Map<String, Object> section,
+            UnaryOperator<Map<String, Object>> asDocument) {
+        Map<String, Object> valid = new LinkedHashMap<>();
+        section.forEach(
+                (key, value) -> {
+                    Object kept =
+                            value instanceof Map<?, ?> inner
+                                            && key.matches("postgresql|parameters.*")
+                                    ? validPart(
+                                            local,
+                                            Json.keyed(inner),
+                                            part -> asDocument.apply(Map.of(key, part)))
+                                    : value;
+                    error(local, asDocument.apply(Collections.singletonMap(key, kept)))
+                            .ifPresentOrElse(
+                                    text ->
+                                            LOG.warn(
+                                                    "ignoring an invalid dynamic setting: {}",
+                                                    text),
+                                    () -> valid.put(key, kept));
+                });
+        return valid;
     }
 
     private static Optional<String> error(LocalConfig local, Map<String, Object> dynamic) {

@@ -213,8 +213,7 @@ final class FaultChecks {
     private Finding dynamicConfig() {
         return Finding.of(
                         ProblemCode.MEMBER_CONFIG_INVALID,
-                        "the daemon of %s has rejected the dynamic configuration, and keeps the last valid one"
-                                .formatted(name))
+                        "the daemon of %s has rejected the dynamic configuration".formatted(name))
                 .withRemedy(
                         "correct the value with \"matriarchctl edit-config\"; until then, no other change of the dynamic configuration takes effect");
     }
