@@ -16,6 +16,10 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     /** A primary counts as reachable only if it was so for this long before the election. */
     private static final long STEADY = Duration.ofSeconds(4).toNanos();
 
+    /** For two primaries of maintenance mode to learn of each other, and for one to stop. */
+    private static final long AFTER_MAINTENANCE = Duration.ofSeconds(1).toNanos();
+
+    private long maintenanceOverlapEnds;
     private final Cluster cluster;
     private final Elections elections;
     private final Leases leases;
@@ -81,6 +85,7 @@ final class SplitBrainCheck implements Observer, World.Watcher {
         List<Node> writers = cluster.fleet().writers() < 2 ? List.of() : writers();
         if (writers.size() < 2) {
             counted = false;
+            maintenanceOverlapEnds = 0;
             return;
         }
         if (writers.stream().anyMatch(this::holdsLease)) {
@@ -93,11 +98,17 @@ final class SplitBrainCheck implements Observer, World.Watcher {
                         .flatMap(node -> exemption(node).stream())
                         .toList();
         if (writers.size() - reasons.size() > 1) {
+            if (time <= maintenanceOverlapEnds) {
+                return;
+            }
             String names = writers.stream().map(Node::name).collect(Collectors.joining(" and "));
             cluster.world().violated("S6", names + " accept writes at the same time");
         } else if (!counted) {
             counted = true;
             verdicts.assumed(reasons.get(0));
+        }
+        if (reasons.contains(Assumption.MAINTENANCE_MODE)) {
+            maintenanceOverlapEnds = time + AFTER_MAINTENANCE;
         }
         if (reasons.contains(Assumption.NO_GUARDIAN)) {
             helplessOverlapNanos += time - cluster.world().nanos();
