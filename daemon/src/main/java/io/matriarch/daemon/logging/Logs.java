@@ -187,8 +187,13 @@ public final class Logs {
             LogConfig config, Layout<ILoggingEvent> layout, Function<String, byte[]> voice) {
         StandardStreams.ERROR.speakBy(voice);
         StandardStreams.ERROR.holdAtMost(config.mostWaiting());
+        boolean journal =
+                JournalLayout.isJournal(
+                        Path.of("/proc/self/fd/2"), System.getenv("JOURNAL_STREAM"));
         return new LineAppender(
-                layout, StandardStreams.ERROR, () -> StandardStreams.ERROR.drain(SWITCH));
+                journal ? new JournalLayout(layout) : layout,
+                StandardStreams.ERROR,
+                () -> StandardStreams.ERROR.drain(SWITCH));
     }
 
     private static LineAppender toFile(
