@@ -6,6 +6,7 @@ import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.SingleUserSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.rewind.RewindPrivileges;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
@@ -219,7 +220,7 @@ final class Accounts {
         List<String> statements = new ArrayList<>();
         of(config).forEach(account -> statements.add(statement(account, existing)));
         if (hasRewinder(config)) {
-            config.rewind().username().map(Roles::grantRewind).ifPresent(statements::add);
+            config.rewind().username().map(RewindPrivileges::grant).ifPresent(statements::add);
         }
         return statements;
     }

@@ -2,6 +2,7 @@ package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.postgres.rewind.RewindPrivileges;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,11 +21,6 @@ final class Roles {
                     "SET \"pg_stat_statements.track_utility\" TO off",
                     "SET \"pgaudit.log\" TO none");
 
-    private static final String REWIND_FUNCTIONS =
-            "pg_catalog.pg_ls_dir(text, boolean, boolean), pg_catalog.pg_stat_file(text, boolean),"
-                    + " pg_catalog.pg_read_binary_file(text),"
-                    + " pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean)";
-
     private Roles() {}
 
     static void superuser(Connection connection, PostgresConfig config) throws SQLException {
@@ -42,13 +38,8 @@ final class Roles {
                         && !rewind.username().equals(config.superuser().username());
         if (own) {
             role(connection, rewind, "");
-            execute(connection, grantRewind(rewind.username().get()));
+            execute(connection, RewindPrivileges.grant(rewind.username().get()));
         }
-    }
-
-    /** What pg_rewind does with the source. */
-    static String grantRewind(String name) {
-        return "GRANT EXECUTE ON FUNCTION " + REWIND_FUNCTIONS + " TO " + Sql.identifier(name);
     }
 
     /** What this connection does is not to be found in the server's log. */

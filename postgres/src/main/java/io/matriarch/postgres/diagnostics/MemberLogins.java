@@ -6,11 +6,13 @@ import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.Fault;
+import io.matriarch.postgres.rewind.RewindPrivileges;
 import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,8 +110,11 @@ final class MemberLogins {
                         .close();
                 if (config.usePgRewind()) {
                     role = "rewind";
-                    Sql.regularMonitor(Addresses.remote(config, url, Addresses.rewind(config)))
-                            .close();
+                    try (Connection source =
+                            Sql.regularMonitor(
+                                    Addresses.remote(config, url, Addresses.rewind(config)))) {
+                        RewindPrivileges.require(source);
+                    }
                 }
             } catch (SQLException e) {
                 log.debug("the {} login to {} failed: {}", role, server.name(), SqlErrors.text(e));

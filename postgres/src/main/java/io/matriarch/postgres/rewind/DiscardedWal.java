@@ -1,7 +1,6 @@
 package io.matriarch.postgres.rewind;
 
 import io.matriarch.engine.codec.DiscardedCommitsCodec;
-import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.os.Cancellation;
@@ -9,7 +8,6 @@ import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
-import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.wal.CommitScanner;
 import io.matriarch.postgres.wal.CommitSummary;
 import io.matriarch.postgres.wal.TableNames;
@@ -251,12 +249,10 @@ public final class DiscardedWal {
     }
 
     private DiscardedCommits withNames(DiscardedCommits commits) {
-        PostgresConfig config = installation.get().config();
         try {
             DiscardedCommits named =
                     commits.withNames(
-                            TableNames.ofUnnamed(
-                                    Addresses.local(config, config.superuser()), commits.tables()));
+                            TableNames.ofUnnamed(installation.get().login(), commits.tables()));
             save(named);
             return named;
         } catch (SQLException e) {

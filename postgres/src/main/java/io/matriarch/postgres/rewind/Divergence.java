@@ -300,7 +300,7 @@ public final class Divergence {
             return Optional.empty();
         }
         var config = installation.get().config();
-        try (Connection sql = Sql.monitor(Addresses.local(config, config.superuser()));
+        try (Connection sql = Sql.monitor(installation.get().login());
                 Connection replication = Sql.replication(Addresses.localReplication(config))) {
             Optional<String> replayed =
                     one(sql, "SELECT pg_catalog.pg_last_wal_replay_lsn()::text", 1);

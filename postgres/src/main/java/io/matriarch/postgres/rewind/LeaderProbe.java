@@ -41,14 +41,16 @@ public final class LeaderProbe {
 
     /**
      * pg_rewind cannot use a replication connection, so it needs a connection slot on the leader.
-     * If the rewind role gets none, the superuser may get a reserved one.
+     * If the rewind role gets none, the superuser may get a reserved one. It also stands in for a
+     * role that has lost its privileges.
      */
     Readiness readiness() throws SQLException {
         Credentials rewind = Addresses.rewind(config);
         try {
             return readiness(rewind);
         } catch (SQLException refusal) {
-            if (!Sql.tooManyConnections(refusal) || rewind.equals(config.superuser())) {
+            if (!(Sql.tooManyConnections(refusal) || RewindPrivileges.areMissing(refusal))
+                    || rewind.equals(config.superuser())) {
                 throw refusal;
             }
             try {
@@ -67,6 +69,7 @@ public final class LeaderProbe {
             if (!row.next()) {
                 throw new SQLException("the checkpoint query on the leader returned no rows");
             }
+            RewindPrivileges.require(connection);
             String file = row.getString(2);
             return new Readiness(
                     file != null,

@@ -83,17 +83,21 @@ final class PgRewind {
         boolean fetches = restoreCommand.isPresent() && fetchesItself();
         List<String> words = words(config, keys, fetches);
         log.info("running pg_rewind from {}", leader.name());
-        Commands.Result result = run(words, environment, cancellation);
-        while (!result.ok()
-                && !fetches
-                && restoreCommand.isPresent()
-                && missingWal.fetch(
-                        result.output(),
-                        NativeText.requireIntact("restore_command", restoreCommand.get()),
-                        cancellation)) {
-            result = run(words, environment, cancellation);
+        try (UserFiles userFiles =
+                new UserFiles(installation.get(), settings.known("log_directory"))) {
+            userFiles.prepare();
+            Commands.Result result = run(words, environment, cancellation);
+            while (!result.ok()
+                    && !fetches
+                    && restoreCommand.isPresent()
+                    && missingWal.fetch(
+                            result.output(),
+                            NativeText.requireIntact("restore_command", restoreCommand.get()),
+                            cancellation)) {
+                result = run(words, environment, cancellation);
+            }
+            return result;
         }
-        return result;
     }
 
     private Commands.Result run(

@@ -282,7 +282,7 @@ public record DataDirectory(Path path) {
         }
     }
 
-    List<Path> entries() throws IOException {
+    public List<Path> entries() throws IOException {
         if (!Files.isDirectory(path)) {
             return List.of();
         }

@@ -3,12 +3,15 @@ package io.matriarch.postgres.rewind;
 import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.Node;
+import io.matriarch.postgres.Standbys;
 import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
@@ -60,6 +63,40 @@ class RewindTest {
             a.mustRun(rewind);
             a.mustRun(new PostgresAction.StartStandby(Optional.of(b.upstream()), LIMIT, "rejoin"));
             eventually().until(() -> a.sql("SELECT a FROM t").equals("1"));
+        }
+    }
+
+    @Test
+    void neitherAReadOnlyKeyNorLostGrantsStopItAndTheLogIsKept() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            a.parameters.put("logging_collector", "on");
+            a.parameters.put("log_filename", "server.log");
+            b.parameters.putAll(Map.of("logging_collector", "on", "log_filename", "server.log"));
+            reopen(a);
+            a.bootstrap();
+            Path key =
+                    UnfinishedCopyTest.own(
+                            Files.writeString(a.data().resolve("server.key"), "key"));
+            Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
+            Standbys.cloneFrom(a, b);
+            b.mustRun(new PostgresAction.Promote(0));
+            b.sql("REVOKE ALL ON FUNCTION pg_stat_file(text, boolean) FROM rewinder; CHECKPOINT");
+            a.sql("DO $$BEGIN RAISE LOG 'why it failed over'; END$$; CREATE TABLE mine ()");
+
+            new Cluster(b).with(a).apply(a, Map.of());
+            String rejection = LoginRejection.text(a.postgres.rejectedLogins(any -> true));
+            assertThat(rejection)
+                    .contains("b rejects the rewind login of a", "in database \"postgres\"");
+
+            a.mustRun(new PostgresAction.Rewind(b.member(Role.PRIMARY)));
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
+                    .isEqualTo("r--------");
+            assertThat(a.data().resolve("log/server.log")).content().contains("why it failed over");
+            assertThat(a.home).isDirectoryNotContaining("glob:**.log-during-rewind");
+
+            b.sql(rejection.substring(rejection.indexOf("GRANT")));
+            assertThat(a.postgres.rejectedLogins(any -> true)).isEmpty();
         }
     }
 
