@@ -60,6 +60,11 @@ public record ServerDiagnostics(
         faults = List.copyOf(faults);
     }
 
+    /** The evidence of the fault of this kind. */
+    public Optional<String> evidence(Fault.Kind kind) {
+        return faults.stream().filter(it -> it.kind() == kind).map(Fault::evidence).findFirst();
+    }
+
     /** The same with more faults. */
     public ServerDiagnostics plus(List<Fault> more) {
         return new ServerDiagnostics(

@@ -216,6 +216,10 @@ public final class Diagnostics {
     /** Omits rejected logins if another problem has their cause. */
     private List<Fault> faults() {
         List<Fault> all = new ArrayList<>(faults.result());
+        heartbeat
+                .queryFault()
+                .filter(any -> observations.last().filter(LocalState::postmasterAlive).isPresent())
+                .ifPresent(all::add);
         if (replication.result().isEmpty()
                 && all.stream().noneMatch(it -> it.kind() == Fault.Kind.EXPIRED_PASSWORD)) {
             logins.result().ifPresent(all::add);

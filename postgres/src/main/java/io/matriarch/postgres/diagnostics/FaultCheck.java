@@ -11,7 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,9 +36,11 @@ final class FaultCheck {
 
     private final Supplier<Installation> installation;
     private final ParameterOverrides overrides;
-    private final Set<FaultQuery> failing = EnumSet.noneOf(FaultQuery.class);
+    private final Set<String> failing = new HashSet<>();
     private final AtomicReference<Connection> kept = new AtomicReference<>();
     private List<Fault> faults = List.of();
+    private Optional<Fault> locales = Optional.empty();
+    private long localesDueAt = System.nanoTime();
     private long loggedInAt;
     private long dueAt = System.nanoTime();
 
@@ -55,6 +57,7 @@ final class FaultCheck {
         if (status.isEmpty() || overrides.writesHeld()) {
             disconnect();
             faults = List.of();
+            localesDueAt = System.nanoTime();
         } else if (System.nanoTime() - dueAt >= 0) {
             dueAt = System.nanoTime() + INTERVAL.toNanos();
             faults = find(status.get().inRecovery());
@@ -72,8 +75,12 @@ final class FaultCheck {
             }
             for (FaultQuery query : FaultQuery.values()) {
                 if (query.appliesTo(standby)) {
-                    run(query, connection).ifPresent(found::add);
+                    run(query.name(), () -> query.run(connection, ownRoles()))
+                            .ifPresent(found::add);
                 }
+            }
+            if (standby) {
+                checkLocales(connection).ifPresent(found::add);
             }
             // On a full server, the reserved slots are left to the operator.
             if (Sql.usesWalSender(connection)
@@ -113,20 +120,30 @@ final class FaultCheck {
                 .map(e -> Fault.of(Fault.Kind.BROKEN_LOGIN, SqlErrors.text(e)));
     }
 
-    private Optional<Fault> run(FaultQuery query, Connection connection) throws SQLException {
+    /** Less often than the others, because PostgreSQL logs an error for each missing locale. */
+    private Optional<Fault> checkLocales(Connection connection) throws SQLException {
+        if (System.nanoTime() - localesDueAt >= 0) {
+            locales = run("LOCALES", () -> LocaleCheck.run(connection));
+            localesDueAt = System.nanoTime() + LOGIN_INTERVAL.toNanos();
+        }
+        return locales;
+    }
+
+    private interface Query {
+        Optional<Fault> run() throws SQLException;
+    }
+
+    private Optional<Fault> run(String name, Query query) throws SQLException {
         try {
-            Optional<Fault> fault = query.run(connection, ownRoles());
-            failing.remove(query);
+            Optional<Fault> fault = query.run();
+            failing.remove(name);
             return fault;
         } catch (SQLException e) {
             if (Sql.connectionLost(e)) {
                 throw e;
             }
-            if (failing.add(query)) {
-                log.warn(
-                        "could not run the diagnostic query {}: {}",
-                        query.name(),
-                        SqlErrors.text(e));
+            if (failing.add(name)) {
+                log.warn("could not run the diagnostic query {}: {}", name, SqlErrors.text(e));
             }
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ParameterOverrides;
@@ -48,6 +49,7 @@ public final class CommitWaitMonitor {
     private boolean probing;
     private long nextProbeAt = System.nanoTime();
     private boolean warned;
+    private volatile Optional<SQLException> error = Optional.empty();
 
     public CommitWaitMonitor(
             Supplier<Installation> installation,
@@ -75,6 +77,7 @@ public final class CommitWaitMonitor {
             current = subject;
             confirmed = false;
             warned = false;
+            error = Optional.empty();
             nextProbeAt = System.nanoTime();
         }
         if (subject.isPresent() && !confirmed && isProbeDue(status)) {
@@ -83,6 +86,12 @@ public final class CommitWaitMonitor {
             probing = true;
         }
         return subject.isPresent() && subject.equals(confirmedBefore);
+    }
+
+    /** PostgreSQL's error for the last probe, if it had one. */
+    public Optional<Fault> fault() {
+        return error.filter(SqlErrors::isServerFault)
+                .map(e -> Fault.of(Fault.Kind.FAILING_COMMIT, SqlErrors.text(e)));
     }
 
     /** Empty if commits need not wait, or if the user manages the setting. */
@@ -114,7 +123,9 @@ public final class CommitWaitMonitor {
                 StandbyNames names = subject.names().get();
                 passed = onlyNames ? probe.shows(names) : probe.seesWaitingCommit(names);
             }
+            error = Optional.empty();
         } catch (SQLException e) {
+            error = Optional.of(e);
             warnOnce(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

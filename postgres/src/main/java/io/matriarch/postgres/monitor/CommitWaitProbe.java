@@ -96,7 +96,9 @@ final class CommitWaitProbe {
                         "a commit took more than " + COMMIT_LIMIT.toMillis() + " ms", e);
             }
         } catch (ExecutionException e) {
-            throw new SQLException(e.getCause().getMessage(), e);
+            throw e.getCause() instanceof SQLException cause
+                    ? cause
+                    : new SQLException(e.getCause().getMessage(), e);
         }
         return seen;
     }

@@ -1,11 +1,13 @@
 package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -41,6 +43,7 @@ public final class Heartbeat {
     private int timeline;
     private volatile Optional<Activity> activity = Optional.empty();
     private volatile Optional<SQLException> loginError = Optional.empty();
+    private volatile Optional<SQLException> queryError = Optional.empty();
 
     public Heartbeat(Supplier<Installation> installation, DcsCache dcs) {
         this.installation = installation;
@@ -55,6 +58,13 @@ public final class Heartbeat {
     /** Why the last login has failed, if it has. Any thread may call this. */
     public Optional<SQLException> loginError() {
         return loginError;
+    }
+
+    /** PostgreSQL's error for the last status query, if it had one. Any thread may call this. */
+    public Optional<Fault> queryFault() {
+        return queryError
+                .filter(SqlErrors::isServerFault)
+                .map(e -> Fault.of(Fault.Kind.FAILING_QUERY, SqlErrors.text(e)));
     }
 
     /**
@@ -85,8 +95,16 @@ public final class Heartbeat {
     }
 
     private StatusQuery.Answer askOnce() throws SQLException {
-        StatusQuery open = open();
-        StatusQuery.Answer answer = open.ask(members());
+        StatusQuery open;
+        StatusQuery.Answer answer;
+        try {
+            open = open();
+            answer = open.ask(members());
+            queryError = Optional.empty();
+        } catch (SQLException e) {
+            queryError = Optional.of(e).filter(any -> loginError.isEmpty());
+            throw e;
+        }
         activity = Optional.of(answer.activity());
         boolean walSender = open.usesWalSender();
         if (walSender && !usedWalSender) {
@@ -128,7 +146,7 @@ public final class Heartbeat {
     /** One that was configured before this daemon started was never tried. */
     private Connection connect(Map<String, String> keys) throws SQLException {
         try {
-            return Sql.monitor(keys);
+            return Sql.heartbeat(keys);
         } catch (SQLException e) {
             if (!NO_SUCH_DATABASE.equals(e.getSQLState())
                     || ALWAYS_THERE.equals(keys.get("dbname"))) {
@@ -137,7 +155,7 @@ public final class Heartbeat {
             log.warn("{}; connecting to database \"{}\" instead", e.getMessage(), ALWAYS_THERE);
             fallback = Optional.of(ALWAYS_THERE);
             keys.put("dbname", ALWAYS_THERE);
-            return Sql.monitor(keys);
+            return Sql.heartbeat(keys);
         }
     }
 

@@ -5,6 +5,8 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.LoginTriggers;
+import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,9 +54,13 @@ public record Installation(
         return setup.memberName();
     }
 
-    /** The libpq keys with which the daemon connects to the running server. */
+    /**
+     * The libpq keys with which the daemon connects to the running server, without login triggers.
+     */
     public Map<String, String> login() {
-        return Addresses.local(config, config.superuser());
+        return Sql.withSettings(
+                Addresses.local(config, config.superuser()),
+                LoginTriggers.off(directory().major()));
     }
 
     /** The path of a PostgreSQL program. */

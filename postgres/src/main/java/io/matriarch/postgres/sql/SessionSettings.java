@@ -17,6 +17,9 @@ public final class SessionSettings {
     /** Without it, a primary whose transactions are read-only by default looks like a standby. */
     static final String READ_WRITE = "--default_transaction_read_only=off";
 
+    /** Also a login can commit, in a login trigger. It must not wait for a lost standby. */
+    static final String LOCAL_COMMIT = "synchronous_commit=local";
+
     private static final String WRITABLE = "default_transaction_read_only=off";
 
     /** In every supported version. Any role may set these. */
@@ -41,7 +44,7 @@ public final class SessionSettings {
 
     /** The value of {@code PGOPTIONS} for a client program that connects to this version. */
     public static String forVersion(int major) {
-        return options(newer(major));
+        return options(newer(major)) + " -c " + LOCAL_COMMIT;
     }
 
     /**

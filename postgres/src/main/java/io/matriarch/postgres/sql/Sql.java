@@ -8,6 +8,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class Sql {
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final Duration LONG_LOGIN = Duration.ofSeconds(15);
     private static final String LOGIN_TIMEOUT = "login_timeout";
+    private static final String SETTINGS = "session_settings";
     private static final String HEARTBEAT = "Patroni heartbeat";
     private static final Set<String> CONNECTION_CLASSES = Set.of("08", "57");
     private static final String CANNOT_CONNECT_NOW = "57P03";
@@ -50,21 +52,36 @@ public final class Sql {
     }
 
     /**
+     * Returns the keys with settings of the form {@code name=value} that apply from the login on.
+     */
+    public static Map<String, String> withSettings(
+            Map<String, String> keys, List<String> settings) {
+        Map<String, String> all = new LinkedHashMap<>(keys);
+        settings.forEach(setting -> all.merge(SETTINGS, " -c " + setting, String::concat));
+        return all;
+    }
+
+    /**
      * Statements end after 2 s and no answer is awaited for more than 3 s. A superuser needs no
      * free connection slot: see {@link #usesWalSender}.
      */
     public static Connection monitor(Map<String, String> keys) throws SQLException {
+        return sessionOrWalSender(keys, monitorProperties(keys, SessionSettings.LOCAL_COMMIT));
+    }
+
+    /** Like {@link #monitor}, but with the server's {@code synchronous_commit}. */
+    public static Connection heartbeat(Map<String, String> keys) throws SQLException {
         return sessionOrWalSender(keys, monitorProperties(keys));
     }
 
     /** Like {@link #monitor}, but fails without a free connection slot, as pg_rewind would. */
     public static Connection regularMonitor(Map<String, String> keys) throws SQLException {
-        return session(keys, monitorProperties(keys));
+        return session(keys, monitorProperties(keys, SessionSettings.LOCAL_COMMIT));
     }
 
     /** Like {@link #monitor}, but with the server's {@code default_transaction_read_only}. */
     public static Connection diagnostics(Map<String, String> keys) throws SQLException {
-        Properties properties = monitorProperties(keys);
+        Properties properties = monitorProperties(keys, SessionSettings.LOCAL_COMMIT);
         PGProperty.APPLICATION_NAME.set(properties, "Patroni diagnostics");
         PGProperty.OPTIONS.set(
                 properties,
@@ -72,10 +89,9 @@ public final class Sql {
         return sessionOrWalSender(keys, properties);
     }
 
-    private static Properties monitorProperties(Map<String, String> keys) {
+    private static Properties monitorProperties(Map<String, String> keys, String... settings) {
         Properties properties = properties(keys, HEARTBEAT);
-        PGProperty.OPTIONS.set(
-                properties, SessionSettings.options(List.of("statement_timeout=2000")));
+        setOptions(properties, keys, "statement_timeout=2000", List.of(settings));
         PGProperty.SOCKET_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
         return properties;
     }
@@ -89,12 +105,15 @@ public final class Sql {
     public static Connection unhurried(Map<String, String> keys, List<String> settings)
             throws SQLException {
         Properties properties = properties(keys, "Patroni");
-        PGProperty.OPTIONS.set(
-                properties,
-                SessionSettings.options(
-                        Stream.concat(Stream.of("synchronous_commit=local"), settings.stream())
-                                .toList()));
+        setOptions(properties, keys, SessionSettings.LOCAL_COMMIT, settings);
         return sessionOrWalSender(keys, properties);
+    }
+
+    private static void setOptions(
+            Properties properties, Map<String, String> keys, String first, List<String> more) {
+        List<String> settings = Stream.concat(Stream.of(first), more.stream()).toList();
+        PGProperty.OPTIONS.set(
+                properties, SessionSettings.options(settings) + keys.getOrDefault(SETTINGS, ""));
     }
 
     /**

@@ -40,10 +40,16 @@ public final class SqlErrors {
 
     /** Whether a login has failed because the server is broken, and not because it is busy. */
     public static boolean loginBroken(SQLException failure) {
-        return fromServer(failure)
+        return isServerFault(failure)
                 && !loginRejected(failure)
-                && !Sql.tooManyConnections(failure)
-                && !String.valueOf(failure.getSQLState()).startsWith("57");
+                && !Sql.tooManyConnections(failure);
+    }
+
+    /**
+     * Whether the server has sent this error, and not for a timeout, its startup or its shutdown.
+     */
+    public static boolean isServerFault(SQLException failure) {
+        return fromServer(failure) && !String.valueOf(failure.getSQLState()).startsWith("57");
     }
 
     /** A TLS error also wraps a timeout or a lost connection. */
@@ -51,13 +57,14 @@ public final class SqlErrors {
         return cause instanceof SSLException && !(cause.getCause() instanceof IOException);
     }
 
-    /** The server's message and its detail, or else the driver's message, in one line. */
+    /** The server's message with its detail and hint, or else the driver's message, in one line. */
     public static String text(SQLException failure) {
         List<String> parts = new ArrayList<>();
         Optional<ServerErrorMessage> server = serverMessage(failure);
         if (server.isPresent()) {
             parts.add(server.get().getMessage());
             Optional.ofNullable(server.get().getDetail()).ifPresent(parts::add);
+            Optional.ofNullable(server.get().getHint()).ifPresent(parts::add);
         } else {
             // For a network error, the driver says only "The connection attempt failed."
             parts.add(

@@ -1,10 +1,10 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.procedure.PatientLogin;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.LoginTriggers;
 import io.matriarch.postgres.sql.SessionSettings;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
@@ -25,8 +25,7 @@ record LiveServer(Supplier<Installation> installation) {
     }
 
     Connection connect(String database) throws SQLException {
-        return PatientLogin.connect(
-                address(database), LoginTriggers.off(installation.get().directory().major()));
+        return PatientLogin.connect(address(database), List.of());
     }
 
     /** The databases that accept connections. */

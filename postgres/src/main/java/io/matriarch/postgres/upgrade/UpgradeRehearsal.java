@@ -2,7 +2,6 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.sql.Sql;
@@ -192,7 +191,7 @@ final class UpgradeRehearsal {
                         "user",
                         superuser));
         try {
-            Sql.unhurried(keys, LoginTriggers.off(installation.get().directory().major())).close();
+            Sql.unhurried(keys).close();
             return Optional.empty();
         } catch (SQLException e) {
             return Optional.of(ErrorText.of(e));

@@ -2,9 +2,9 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.FileTree;
-import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.procedure.PatientLogin;
 import io.matriarch.postgres.procedure.PrivateServer;
+import io.matriarch.postgres.sql.LoginTriggers;
 import io.matriarch.spi.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;

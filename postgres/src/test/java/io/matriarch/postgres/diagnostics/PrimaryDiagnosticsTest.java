@@ -6,6 +6,7 @@ import static io.matriarch.postgres.diagnostics.Diagnoses.awaitPresent;
 import static io.matriarch.postgres.diagnostics.Diagnoses.diagnose;
 import static io.matriarch.postgres.diagnostics.Diagnoses.observeAndDiagnose;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.WatchdogConfig;
@@ -72,6 +73,31 @@ class PrimaryDiagnosticsTest {
     @AfterEach
     void stopServer() {
         node.close();
+    }
+
+    @Test
+    void aFullLockTableIsQuotedWithItsHint() throws Exception {
+        node.observe();
+        try (Connection hog = node.connect();
+                Statement locks = hog.createStatement()) {
+            assertThatThrownBy(
+                            () ->
+                                    locks.execute(
+                                            "SELECT count(pg_advisory_lock(i)) FROM generate_series(1, 10000000) i"))
+                    .hasMessageContaining("out of shared memory");
+            assertThat(
+                            Diagnoses.<String>awaitPresent(
+                                    node,
+                                    it ->
+                                            it.evidence(Fault.Kind.FAILING_QUERY)
+                                                    .or(
+                                                            () ->
+                                                                    it.evidence(
+                                                                            Fault.Kind
+                                                                                    .BROKEN_LOGIN))))
+                    .contains("out of shared memory", "max_locks_per_transaction");
+        }
+        awaitEmpty(node, it -> it.faults().stream().findFirst());
     }
 
     @Test

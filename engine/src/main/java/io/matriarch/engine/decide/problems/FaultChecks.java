@@ -19,6 +19,7 @@ final class FaultChecks {
 
     List<Finding> check() {
         return faults.stream()
+                .filter(fault -> !ServerChecks.EVIDENCE.contains(fault.kind()))
                 .map(fault -> describe(fault).about(name).withEvidence(fault.evidence()))
                 .toList();
     }
@@ -33,6 +34,10 @@ final class FaultChecks {
                             "unless that is intended, reset the parameter; open sessions must then reconnect");
             case NO_FREE_CONNECTION -> noFreeConnection();
             case BROKEN_LOGIN -> brokenLogin();
+            case FAILING_QUERY, FAILING_COMMIT ->
+                    throw new IllegalArgumentException(fault.kind() + " is only evidence");
+            case MISSING_LOCALE -> missingLocale();
+            case OTHER_COLLATION_VERSION -> otherCollationVersion();
             case REJECTED_LOGIN -> rejectedLogin();
             case LOCK_OF_SESSION ->
                     withFix(
@@ -106,13 +111,33 @@ final class FaultChecks {
                         Commands.ctl(s, "restart", name));
     }
 
+    private Finding missingLocale() {
+        return Finding.of(
+                        ProblemCode.LOCALE_MISSING,
+                        "the host of %s lacks the locale of a database, so every login to it would fail after a failover"
+                                .formatted(name))
+                .withRemedy(
+                        "install that locale on %s, as on the primary, and restart PostgreSQL there"
+                                .formatted(name),
+                        Commands.ctl(s, "restart", name));
+    }
+
+    private Finding otherCollationVersion() {
+        return Finding.of(
+                        ProblemCode.COLLATION_VERSION_DIFFERS,
+                        "%s has another version of a collation, so its indexes on text can give wrong results"
+                                .formatted(name))
+                .withRemedy(
+                        "give all hosts the same versions of glibc and ICU; if that is a new version, then run REINDEX DATABASE and ALTER DATABASE ... REFRESH COLLATION VERSION on the primary");
+    }
+
     private Finding rejectedLogin() {
         return Finding.of(
                         ProblemCode.MEMBER_LOGIN_REJECTED,
                         "%s cannot log in to another member, so it may not replicate after a failover or a restart"
                                 .formatted(name))
                 .withRemedy(
-                        "correct the pg_hba rules of that member, or postgresql.authentication on %s; open connections keep working, so do not switch over or restart before that"
+                        "run the GRANT that the error names, if any; otherwise correct the pg_hba rules of that member, or postgresql.authentication on %s; open connections keep working, so do not switch over or restart before that"
                                 .formatted(name));
     }
 

@@ -23,6 +23,7 @@ import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.Sizes;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.SlotSettings;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,6 +42,10 @@ import java.util.stream.Stream;
 
 /** Problems of the local PostgreSQL, except those of replication. */
 final class ServerChecks {
+    /** These faults are the evidence of a problem of this class, and no problems of their own. */
+    static final Set<Fault.Kind> EVIDENCE =
+            Set.of(Fault.Kind.FAILING_QUERY, Fault.Kind.FAILING_COMMIT);
+
     private static final long GB = 1L << 30;
     private static final Pattern SLOT_NAME = Pattern.compile("[a-z0-9_]+");
 
@@ -125,6 +131,9 @@ final class ServerChecks {
                             "fix the cause of this error on %s (a relative path is in the data directory), or undo the last change of a parameter; ALTER SYSTEM keeps its values in postgresql.auto.conf; the daemon keeps retrying"
                                     .formatted(name)));
         }
+        if (alive && queryError().isPresent()) {
+            return Optional.of(finding.withRemedy(fixError()));
+        }
         if (s.paused() && !alive && !failing && s.local().systemId().isPresent()) {
             return Optional.of(
                     finding.withRemedy(
@@ -141,8 +150,18 @@ final class ServerChecks {
                                         .formatted(name)));
     }
 
+    private Optional<String> queryError() {
+        return server.evidence(Fault.Kind.FAILING_QUERY)
+                .or(() -> server.evidence(Fault.Kind.BROKEN_LOGIN));
+    }
+
+    private String fixError() {
+        return "fix the cause of this error on %s; the daemon keeps trying".formatted(name);
+    }
+
     private String whyDown() {
         return server.startError()
+                .or(this::queryError)
                 .or(() -> s.memory().actions().failing().map(f -> f.title() + ": " + f.reason()))
                 .or(() -> Optional.of(s.local().problem()).filter(text -> !text.isEmpty()))
                 .orElseGet(
@@ -211,23 +230,32 @@ final class ServerChecks {
         if (!s.primary() || s.settings().synchronousMode() == SynchronousMode.OFF) {
             return Optional.empty();
         }
-        return s.local()
+        if (s.local()
                 .status()
                 .map(PostgresStatus::synchronous)
-                .filter(standbys -> standbys.hasNamedStandby() && !standbys.enforced())
-                .map(
-                        standbys ->
-                                Finding.of(
-                                                COMMITS_NOT_WAITING,
-                                                "commits on "
-                                                        + name
-                                                        + " may not be waiting for a synchronous standby")
-                                        .withEvidence(
-                                                "synchronous_standby_names is '%s', but no commit was seen waiting; PostgreSQL does not turn the waiting on while its checkpointer is busy"
-                                                        .formatted(standbyNames()))
-                                        .withRemedy(
-                                                "wait for the checkpoint to end; if none is running, check the checkpointer process, the disk and the log of "
-                                                        + name));
+                .filter(it -> it.hasNamedStandby() && !it.enforced())
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<String> error = server.evidence(Fault.Kind.FAILING_COMMIT);
+        return Optional.of(
+                Finding.of(
+                                COMMITS_NOT_WAITING,
+                                "commits on "
+                                        + name
+                                        + " may not be waiting for a synchronous standby")
+                        .withEvidence(
+                                "synchronous_standby_names is '%s', but %s"
+                                        .formatted(
+                                                standbyNames(),
+                                                error.map("the test commit has failed: "::concat)
+                                                        .orElse(
+                                                                "no commit was seen waiting; PostgreSQL does not turn the waiting on while its checkpointer is busy")))
+                        .withRemedy(
+                                error.isPresent()
+                                        ? fixError()
+                                        : "wait for the checkpoint to end; if none is running, check the checkpointer process, the disk and the log of "
+                                                + name));
     }
 
     private static String describe(WaitingCommits waiting) {

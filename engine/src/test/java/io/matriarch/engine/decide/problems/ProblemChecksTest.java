@@ -383,6 +383,31 @@ class ProblemChecksTest {
                         "no commit was seen waiting",
                         "wait for the checkpoint"),
                 new Row(
+                        onPrimary()
+                                .where(
+                                        s ->
+                                                s.configured("synchronous_mode", true)
+                                                        .awaiting(
+                                                                StandbyNames.all(List.of("b")),
+                                                                "b",
+                                                                1000))
+                                .fault(Fault.Kind.FAILING_COMMIT),
+                        "warning commits_not_waiting",
+                        "the test commit has failed: seen",
+                        "fix the cause of this error"),
+                new Row(
+                        onReplica()
+                                .where(
+                                        s ->
+                                                s.local(
+                                                        Situations.mute(
+                                                                MemberState.STARTING,
+                                                                Role.REPLICA)))
+                                .fault(Fault.Kind.FAILING_QUERY),
+                        "warning postgres_down",
+                        "seen",
+                        "fix the cause of this error"),
+                new Row(
                         onPrimary().shutdownWaitsFor(Kind.SCRIPT, "before_stop"),
                         "warning shutdown_blocked",
                         "before_stop",
@@ -591,6 +616,11 @@ class ProblemChecksTest {
                         "its own key"),
                 fault(Fault.Kind.BROKEN_LOGIN, "critical logins_failing", "RemoveIPC"),
                 fault(Fault.Kind.REJECTED_LOGIN, "warning member_login_rejected", "pg_hba"),
+                fault(Fault.Kind.MISSING_LOCALE, "warning locale_missing", "install that locale"),
+                fault(
+                        Fault.Kind.OTHER_COLLATION_VERSION,
+                        "warning collation_version_differs",
+                        "REINDEX"),
                 fault(Fault.Kind.MISSING_SLOT, "warning slot_missing", "edit-config"),
                 fault(Fault.Kind.LOST_SLOT, "warning slot_invalidated", "resynchronize"),
                 fault(

@@ -1,9 +1,9 @@
-package io.matriarch.postgres.procedure;
+package io.matriarch.postgres.sql;
 
 import io.matriarch.engine.model.PostgresFeature;
 import java.util.List;
 
-/** A login trigger would write to the database when a procedure connects. */
+/** A login trigger could write, fail or wait for a lost standby when the daemon connects. */
 public final class LoginTriggers {
 
     private LoginTriggers() {}
