@@ -224,7 +224,8 @@ final class PostgresWiring {
                         callbacks,
                         stopper,
                         guardian,
-                        reloader);
+                        reloader,
+                        io);
         Bootstrapper bootstrapper =
                 new Bootstrapper(
                         installation, tracker, lifecycle, memberFiles, files, starter, stopper, io);
@@ -348,12 +349,13 @@ final class PostgresWiring {
         Applier applier = new Applier(duties.list(), lanes.applying(), actionRuns);
         faults =
                 () ->
-                        Stream.concat(
+                        Stream.of(
                                         slotExecutor
                                                 .fault()
-                                                .filter(any -> lifecycle.role() == Role.PRIMARY)
-                                                .stream(),
-                                        applier.fault().stream())
+                                                .filter(any -> lifecycle.role() == Role.PRIMARY),
+                                        applier.fault(),
+                                        commitWaits.fault())
+                                .flatMap(Optional::stream)
                                 .toList();
 
         // The ports, and the procedures

@@ -80,6 +80,9 @@ final class RestartOrder {
         refuseSuccessorsWithoutSlots(plan);
         String title = "switch over from " + leader;
         plan.step(id(title, leader), title, context -> steps.switchOver(context, leader));
+        if (!picture.isStandbyCluster()) {
+            plan.note("unlogged tables are empty after the switchover");
+        }
         restart(
                 plan,
                 leader,

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Lets requests wait until the store tells of another leader or of another request. */
+/** Lets requests wait until the leader key, a member key or the failover key changes. */
 final class StoreChanges implements DcsListener {
     private final AtomicReference<CompletableFuture<Void>> next =
             new AtomicReference<>(new CompletableFuture<>());
@@ -20,6 +20,7 @@ final class StoreChanges implements DcsListener {
     public void changed(Set<EntryKind> hint) {
         if (hint.isEmpty()
                 || hint.contains(EntryKind.LEADER)
+                || hint.contains(EntryKind.MEMBER)
                 || hint.contains(EntryKind.FAILOVER)) {
             next.getAndSet(new CompletableFuture<>()).complete(null);
         }

@@ -10,12 +10,12 @@ import io.matriarch.engine.rest.ClusterSettings;
 import io.matriarch.engine.rest.SwitchoverChecks;
 import io.matriarch.engine.rest.SwitchoverRequest;
 import io.matriarch.spi.DcsException;
-import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Ticker;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Switchover and manual failover: check, write the request into the store, wake the loop, and read
- * the store when it changes until the lease has moved. No thread waits meanwhile.
+ * the store when it changes until the new leader runs. No thread waits meanwhile.
  */
 final class SwitchoverEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(SwitchoverEndpoints.class);
@@ -35,6 +35,9 @@ final class SwitchoverEndpoints {
 
     /** Some stores do not tell of what this member changed itself, and a watch may be broken. */
     private static final Duration SILENCE = Duration.ofSeconds(1);
+
+    /** A promotion can be slow, because of pre_promote or WAL replay, and still succeed. */
+    private static final Duration PROMOTION = Duration.ofMinutes(5);
 
     private final MemberControl control;
     private final ClusterStore store;
@@ -126,7 +129,7 @@ final class SwitchoverEndpoints {
                         .plus(control.poolers().longestDelay());
         return failed.isPresent()
                 ? now(failed.get())
-                : watch(checks, change, Deadline.after(ticker, patience), checks.unknown(patience))
+                : watch(checks, change, begunAt, patience)
                         .thenApply(response -> withPoolerFailure(response, begunAt));
     }
 
@@ -160,20 +163,26 @@ final class SwitchoverEndpoints {
     private CompletionStage<Response> watch(
             SwitchoverChecks checks,
             CompletableFuture<Void> change,
-            Deadline deadline,
-            MemberControl.Reply late) {
-        Duration patience = deadline.atMost(SILENCE).remaining();
-        return threads.after(change, patience, () -> look(checks, deadline, late));
+            long begunAt,
+            Duration patience) {
+        return threads.after(change, SILENCE, () -> look(checks, begunAt, patience));
     }
 
     private CompletionStage<Response> look(
-            SwitchoverChecks checks, Deadline deadline, MemberControl.Reply late) {
+            SwitchoverChecks checks, long begunAt, Duration patience) {
         CompletableFuture<Void> change = changes.next();
-        Optional<Response> outcome = read().flatMap(checks::outcome).map(Response::of);
+        Optional<ClusterView> view = read();
+        Optional<Response> outcome = view.flatMap(checks::outcome).map(Response::of);
         if (outcome.isPresent()) {
             return now(outcome.get());
         }
-        return deadline.passed() ? now(Response.of(late)) : watch(checks, change, deadline, late);
+        Duration limit =
+                view.filter(checks::hasNewLeader).isPresent()
+                        ? Collections.max(List.of(patience, PROMOTION))
+                        : patience;
+        return ticker.nanos() - begunAt >= limit.toNanos()
+                ? now(Response.of(checks.unknown(limit)))
+                : watch(checks, change, begunAt, limit);
     }
 
     private Optional<ClusterView> read() {

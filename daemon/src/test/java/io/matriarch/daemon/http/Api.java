@@ -146,6 +146,13 @@ final class Api implements AutoCloseable {
         return this;
     }
 
+    /** The member has the leader key, and runs the primary. */
+    Api promote(String name) {
+        String key =
+                "{\"conn_url\":\"postgres://127.0.0.1:5432/postgres\",\"api_url\":\"http://127.0.0.1:8008/patroni\",\"state\":\"running\",\"role\":\"primary\"}";
+        return put("members/" + name, key).put("leader", name);
+    }
+
     /** The member sees what the store holds. */
     Api seen() {
         member.view = Optional.of(store.read());

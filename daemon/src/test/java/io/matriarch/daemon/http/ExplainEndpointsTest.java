@@ -157,7 +157,7 @@ class ExplainEndpointsTest {
 
     @Test
     void onlyANoMeansTheRealThing() {
-        api.member.onWake = () -> api.put("leader", "pg2").put("failover", "{}");
+        api.member.onWake = () -> api.promote("pg2").put("failover", "{}");
         assertThat(api.call("POST", "/switchover?dry_run=false", "{\"leader\": \"pg1\"}"))
                 .isEqualTo("200 Successfully switched over to \"pg2\"");
     }

@@ -17,7 +17,7 @@ class HungLeaderSwitchoverTest {
     void open() throws Exception {
         api = new Api().threeMembers();
         api.member.health = new Health(List.of(HealthProbe.WAL_DISK), true, true);
-        api.member.onWake = () -> api.put("leader", "pg2").put("failover", "{}");
+        api.member.onWake = () -> api.promote("pg2").put("failover", "{}");
     }
 
     @AfterEach

@@ -245,11 +245,11 @@ class RestServerTest {
 
     @Test
     void switchesOver() {
-        api.member.onWake = () -> api.put("leader", "pg2").put("failover", "{}");
+        api.member.onWake = () -> api.promote("pg2").put("failover", "{}");
         assertThat(api.call("POST", "/switchover", "{\"leader\": \"pg1\"}"))
                 .isEqualTo("200 Successfully switched over to \"pg2\"");
         api.put("leader", "pg1");
-        api.member.onWake = () -> api.put("leader", "pg3").put("failover", "{}");
+        api.member.onWake = () -> api.promote("pg3").put("failover", "{}");
         assertThat(api.call("POST", "/failover", "{\"candidate\": \"pg2\"}"))
                 .isEqualTo("200 Failed over to \"pg3\" instead of \"pg2\"");
     }
@@ -263,12 +263,12 @@ class RestServerTest {
                 api.start("POST", "/switchover", "{\"leader\": \"pg1\"}");
         eventually().until(() -> !api.member.asked.isEmpty());
         CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS)
-                .execute(() -> api.put("leader", "pg2"));
+                .execute(() -> api.promote("pg2"));
         assertThat(running.get(60, TimeUnit.SECONDS))
                 .isEqualTo("200 Successfully switched over to \"pg2\"");
-        // Two to begin with, one for the change, and one for each second without a change.
+        // Two to begin with, one or two for the changes, and one for each second without a change.
         int seconds = (int) Duration.ofNanos(System.nanoTime() - start).toSeconds();
-        assertThat(api.storeCalls.get()).isBetween(3, 4 + seconds);
+        assertThat(api.storeCalls.get()).isBetween(3, 5 + seconds);
     }
 
     @Test

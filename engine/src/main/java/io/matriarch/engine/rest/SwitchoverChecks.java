@@ -5,6 +5,7 @@ import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Reason;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.port.MemberControl.Reply;
@@ -14,12 +15,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The checks that a requested switchover or failover passes before it is written into the store,
  * and the words that tell how it ended. Pure: whoever calls asks the members themselves.
  */
 public final class SwitchoverChecks {
+    private static final Set<Role> LEADER_ROLES = Set.of(Role.PRIMARY, Role.STANDBY_LEADER);
+
     private final SwitchoverRequest request;
     private final ClusterView view;
     private final Settings settings;
@@ -216,12 +220,25 @@ public final class SwitchoverChecks {
      * @param now a later view
      */
     public Optional<Reply> outcome(ClusterView now) {
-        if (now.leader().isPresent() && !now.leader().equals(view.leader())) {
-            return Optional.of(new Reply(200, moved(now.leaderMember().orElseThrow())));
+        if (hasNewLeader(now)) {
+            // A member that has the lease can still be replaying WAL, or fail to promote.
+            return now.leaderMember()
+                    .filter(
+                            leader ->
+                                    leader.isRunning()
+                                            && leader.role()
+                                                    .filter(LEADER_ROLES::contains)
+                                                    .isPresent())
+                    .map(leader -> new Reply(200, moved(leader)));
         }
         // While nobody holds the lease the last word is not spoken, whatever became of the request.
         boolean over = now.failover().isEmpty() && now.leader().isPresent();
         return over ? Optional.of(new Reply(503, title() + " failed")) : Optional.empty();
+    }
+
+    /** Whether the lease has moved, so that only the promotion can be missing. */
+    public boolean hasNewLeader(ClusterView now) {
+        return now.leader().isPresent() && !now.leader().equals(view.leader());
     }
 
     private String moved(Member winner) {

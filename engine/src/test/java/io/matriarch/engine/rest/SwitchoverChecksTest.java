@@ -8,6 +8,7 @@ import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.spi.EntryKind;
 import java.time.OffsetDateTime;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,9 @@ class SwitchoverChecksTest {
         then.entries.remove(EntryKind.LEADER);
         if (leader != null) {
             then.entries.put(EntryKind.LEADER, leader);
+            then.members.put(
+                    leader,
+                    "{\"state\":\"running\",\"role\":\"primary\",\"conn_url\":\"postgres://h:1/p\"}");
         }
         then.entries.put(EntryKind.FAILOVER, pending ? "{\"leader\":\"pg1\"}" : "{}");
         assertThat(
@@ -91,6 +95,26 @@ class SwitchoverChecksTest {
                                 .outcome(then.view())
                                 .map(SwitchoverChecksTest::text))
                 .isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "replica, running, false",
+        "promoted, running, false",
+        "primary, stopped, false",
+        "standby_leader, running, true"
+    })
+    void itHasSucceededWhenTheNewLeaderRunsInItsRole(String role, String state, boolean ended) {
+        Situation then = situation("async");
+        then.entries.put(EntryKind.LEADER, "pg2");
+        then.members.put(
+                "pg2",
+                Json.compact(Map.of("role", role, "state", state, "conn_url", "postgres://h:1/p")));
+        assertThat(
+                        checks("switchover", "{\"leader\": \"pg1\"}", situation("async"))
+                                .outcome(then.view())
+                                .map(it -> it.status()))
+                .isEqualTo(ended ? Optional.of(200) : Optional.empty());
     }
 
     @Test

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ public final class Promoter {
     private final Headway headway;
     private final TimelinePlaceholders placeholders;
     private final TimelineSkipper skipper;
+    private final Executor background;
 
     /**
      * Also takes back the request of an earlier daemon. A server that may have heard it counts as
@@ -68,7 +70,9 @@ public final class Promoter {
             Callbacks callbacks,
             Stopper stopper,
             Guardian guardian,
-            Reloader reloader) {
+            Reloader reloader,
+            Executor background) {
+        this.background = background;
         this.installation = installation;
         this.tracker = tracker;
         this.lifecycle = lifecycle;
@@ -150,7 +154,13 @@ public final class Promoter {
         }
         boolean told = request.tell(postmaster.get());
         progress.accept(new ActionProgress.Promoted());
-        return awaitProduction(postmaster.get(), told, cancellation);
+        Cancellation over = new Cancellation();
+        background.execute(() -> new ReplayBlockers(installation).endUntil(over));
+        try {
+            return awaitProduction(postmaster.get(), told, cancellation);
+        } finally {
+            over.cancel();
+        }
     }
 
     /**
@@ -198,8 +208,8 @@ public final class Promoter {
         boolean told = alreadyTold;
         while (true) {
             if (request.isDone()) {
-                lifecycle.report(ServerLifecycle.Event.PRIMARY_READY);
                 headway.gain(cancellation);
+                lifecycle.report(ServerLifecycle.Event.PRIMARY_READY);
                 return new ActionResult.Succeeded();
             }
             if (!postmaster.alive()) {

@@ -92,14 +92,22 @@ public final class Rehearsals {
                         true,
                         done,
                         OptionalLong.of(0),
-                        "nothing: the lease is released only when the candidate has all WAL",
+                        "nothing in logged tables: the lease is released only when the candidate has all WAL"
+                                + unloggedTables(),
                         prospects)
                 : new Rehearsal(
                         true,
                         done,
                         missing(prospects),
-                        loss(prospects) + "; a switchover would wait until it has all WAL",
+                        loss(prospects)
+                                + "; a switchover would wait until it has all WAL"
+                                + unloggedTables(),
                         prospects);
+    }
+
+    /** A standby cluster has no rows in them. */
+    private String unloggedTables() {
+        return here.followsOtherSite() ? "" : "; unlogged tables are empty on the new primary";
     }
 
     /** A handover needs no quorum, so it can promote a member that would not win a failover. */
@@ -151,7 +159,7 @@ public final class Rehearsals {
                                 + candidate
                                 + " would acquire the leader lease and be promoted",
                         missing(prospects),
-                        lossWithoutLeader(candidate, missing(prospects)),
+                        lossWithoutLeader(candidate, missing(prospects)) + unloggedTables(),
                         prospects)
                 : refused(candidate + " would not acquire the leader lease", prospects);
     }
