@@ -49,6 +49,7 @@ class RollingRestartPlanTest {
                           3. switch over from pg1
                           4. restart pg1, unless the switchover has restarted it
                           5. check that no restart is pending
+                        Note: unlogged tables are empty after the switchover
                         This was a dry run: nothing was changed.
                         """);
         assertThat(cluster.actions).isEmpty();
