@@ -377,6 +377,7 @@ class PrimaryDiagnosticsTest {
     @Test
     void aRequiredWatchdogIsMissing() {
         node.watchdog = new WatchdogConfig(WatchdogConfig.Mode.REQUIRED, base + "/none", 5, false);
+        new Cluster(node).apply(node, Map.of());
         long now = System.nanoTime();
         node.ports()
                 .fencing()
