@@ -42,8 +42,8 @@ public record EffectiveConfig(
             return merge(1, local, validPart(local, saved), false);
         }
         Map<String, Object> first = local.bootstrap().map(BootstrapConfig::dcs).orElse(Map.of());
-        DynamicConfig.settings(
-                first); // Throws, so that no cluster is bootstrapped with such a time.
+        // Throws, so that no cluster is bootstrapped with such a time.
+        DynamicConfig.settings(first);
         return merge(1, local, validPart(local, first), true);
     }
 
