@@ -56,6 +56,12 @@ final class MeantDifferences {
                                             + " one synchronous standby, its `sync_state` in the member"
                                             + " status becomes `quorum`. Patroni leaves it at `sync`.")
                             .in("synchronous_mode quorum"),
+                    Meant.other(
+                            Section.REST,
+                            "POST /restart",
+                            Meant.ELSEWHERE,
+                            "with `postgres_version`, refused while PostgreSQL does not respond; a"
+                                    + " scheduled restart still runs"),
                     better(
                             Section.REST,
                             "GET /cluster",
@@ -145,6 +151,12 @@ final class MeantDifferences {
                                     + "|\\+ exit code 1|\\+ Error: ttl must be .*",
                             "refuses an invalid setting, such as `ttl=abc`, or a parameter that"
                                     + " would keep PostgreSQL from starting"),
+                    Meant.other(
+                            Section.TOOL,
+                            "restart --pg-version",
+                            Meant.ELSEWHERE,
+                            "refused while PostgreSQL does not respond; a scheduled restart still"
+                                    + " runs"),
                     better(
                             Section.TOOL,
                             "list|topology",
