@@ -162,7 +162,7 @@ class OpenApiTest {
             expect(404, "DELETE /switchover", null);
             api.member.onWake = () -> api.put("failover", "{}");
             expect(503, request, names + "}");
-            api.member.onWake = () -> api.put("leader", "pg2").put("failover", "{}");
+            api.member.onWake = () -> api.promote("pg2").put("failover", "{}");
             expect(200, request, names + "}");
             api.put("leader", "pg1");
         }

@@ -3,6 +3,7 @@ package io.matriarch.engine.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.port.MemberControl.Reply;
@@ -64,6 +65,13 @@ class SiteSwitchoverChecksTest {
     void aLeaderInAnotherSiteIsReported() {
         SwitchoverChecks checks = checks("west", "");
         cluster.entries.put(EntryKind.LEADER, "pg3");
+        cluster.members.compute(
+                "pg3",
+                (name, key) ->
+                        Json.compact(
+                                DynamicConfig.patch(
+                                        Json.object(key),
+                                        Map.of("state", "running", "role", "primary"))));
 
         assertThat(checks.outcome(cluster.view()))
                 .contains(new Reply(200, "Switched over to \"pg3\" instead of \"site west\""));

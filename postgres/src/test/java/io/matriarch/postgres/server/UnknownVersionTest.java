@@ -51,7 +51,8 @@ class UnknownVersionTest {
     @Test
     void aNewerVersionIsStartedWithAWarning() throws Exception {
         try (Node node = stopped();
-                LogLines log = new LogLines(Class.forName("io.matriarch.postgres.UntestedVersion"))) {
+                LogLines log =
+                        new LogLines(Class.forName("io.matriarch.postgres.UntestedVersion"))) {
             Files.writeString(node.data().resolve("PG_VERSION"), "99\n");
             node.reopen();
             assertThat(log.lines()).singleElement().asString().contains("99 is untested");

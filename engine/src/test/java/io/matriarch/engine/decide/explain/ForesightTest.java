@@ -279,7 +279,7 @@ class ForesightTest {
                 .isEqualTo(
                         "a would run a checkpoint, stop PostgreSQL and release the"
                                 + " leader lease; b would be promoted, and a would follow it");
-        assertThat(good.loss()).startsWith("nothing: ");
+        assertThat(good.loss()).startsWith("nothing in logged tables: ").contains("unlogged");
 
         Rehearsal unstreamed = rehearse(leading(), "a", "c");
         assertThat(unstreamed.possible()).isFalse();
