@@ -600,6 +600,20 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '503': {$ref: '#/components/responses/Unavailable'}
+  /settings-check:
+    post:
+      operationId: checkSettings
+      tags: [configuration]
+      summary: List the parameters that ALTER SYSTEM has set on this member.
+      security: [{}, {basicAuth: []}]
+      responses:
+        '200':
+          description: The values by name. A text is replaced by a short checksum.
+          content: {application/json: {schema: {type: object, required: [alter_system], properties: {alter_system: {type: object, additionalProperties: {type: string}}}}}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
   /login-check:
     post:
       operationId: checkLogins

@@ -126,7 +126,7 @@ final class MeantDifferences {
                             "validates a dynamic configuration without storing it"),
                     added(
                             Section.REST,
-                            "POST /(restart|login)-check",
+                            "POST /(restart|login|settings)-check",
                             ANY,
                             "a [check](rest-api.md#dry-run) that changes nothing"));
 
@@ -299,8 +299,8 @@ final class MeantDifferences {
                     better(
                             Section.STORE,
                             "members/NAME",
-                            "\\+ .* matriarch_(version|id|term).* = .*",
-                            "also has `matriarch_version`, `matriarch_id` and `matriarch_term`, and `matriarch_copy` during a base"
+                            "\\+ .* matriarch_(version|id|term|defects).* = .*",
+                            "also has `matriarch_version`, `matriarch_id`, `matriarch_term` and `matriarch_defects`, and `matriarch_copy` during a base"
                                     + " backup"));
 
     static final List<Meant> ALL =

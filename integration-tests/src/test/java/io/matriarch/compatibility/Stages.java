@@ -172,6 +172,7 @@ final class Stages {
                         "/config-check",
                         "/restart-check",
                         "/login-check",
+                        "/settings-check",
                         "/poolers",
                         "/upgrade",
                         "/restore")) {

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.LocalState;
@@ -116,6 +117,11 @@ public final class LocalPostgres implements AutoCloseable {
     /** See {@link Diagnostics#rejectedLogins}. */
     public List<LoginRejection> rejectedLogins(Predicate<String> selected) {
         return diagnostics.rejectedLogins(selected);
+    }
+
+    /** See {@link Diagnostics#alteredSettings}. */
+    public Optional<AlteredSettings> alteredSettings() {
+        return diagnostics.alteredSettings();
     }
 
     /** See {@link Diagnostics#isPrimaryWithoutArchiving}. */

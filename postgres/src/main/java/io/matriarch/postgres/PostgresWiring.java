@@ -20,6 +20,7 @@ import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.diagnostics.Diagnostics;
+import io.matriarch.postgres.diagnostics.HostDefectMonitor;
 import io.matriarch.postgres.lifecycle.Deadman;
 import io.matriarch.postgres.lifecycle.Fencing;
 import io.matriarch.postgres.lifecycle.Guardian;
@@ -282,6 +283,8 @@ final class PostgresWiring {
                         files,
                         outside,
                         wal);
+        HostDefectMonitor hostDefects =
+                new HostDefectMonitor(() -> installation.get().login(), System::nanoTime);
         StateTracker states =
                 new StateTracker(
                         installation,
@@ -295,6 +298,7 @@ final class PostgresWiring {
                         observer,
                         heartbeat,
                         commitWaits,
+                        hostDefects,
                         callbacks,
                         actionRuns,
                         new AtomicBoolean(tracker.postmaster().isPresent()));
@@ -314,6 +318,7 @@ final class PostgresWiring {
                         guardian,
                         files,
                         discarded,
+                        hostDefects,
                         lanes);
 
         // The work after each cycle

@@ -5,6 +5,7 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.engine.port.WalReceiverTimes;
+import io.matriarch.postgres.diagnostics.HostDefectMonitor;
 import io.matriarch.postgres.monitor.CommitWaitMonitor;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observation;
@@ -42,6 +43,7 @@ record StateTracker(
         Observer observer,
         Heartbeat heartbeat,
         CommitWaitMonitor commitWaits,
+        HostDefectMonitor hostDefects,
         Callbacks callbacks,
         BooleanSupplier actionRuns,
         AtomicBoolean joining) {
@@ -85,7 +87,8 @@ record StateTracker(
                 memberFiles.unfinished().progress(),
                 status.filter(PostgresStatus::inRecovery).isPresent()
                         ? new WalReceiverTimes(seen.walWrittenAt(), tracker.receiverExitedAt())
-                        : WalReceiverTimes.UNKNOWN);
+                        : WalReceiverTimes.UNKNOWN,
+                hostDefects.current());
     }
 
     /** Starts the checks of whether commits and logical consumers wait for the listed standbys. */

@@ -420,7 +420,8 @@ public final class Node implements AutoCloseable {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Placement.NONE);
+                Placement.NONE,
+                Optional.empty());
     }
 
     public Connection connect() throws SQLException {

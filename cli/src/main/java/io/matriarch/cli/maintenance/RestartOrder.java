@@ -3,9 +3,11 @@ package io.matriarch.cli.maintenance;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.SyncSites;
@@ -78,6 +80,7 @@ final class RestartOrder {
             return;
         }
         refuseSuccessorsWithoutSlots(plan);
+        checkHostsOfSuccessors(plan);
         String title = "switch over from " + leader;
         plan.step(id(title, leader), title, context -> steps.switchOver(context, leader));
         if (!picture.isStandbyCluster()) {
@@ -124,6 +127,23 @@ final class RestartOrder {
                             plan.obstacle(
                                     LogicalSlots.lacking(name, missingSlots(name))
                                             + ", so a switchover to it would be refused; see matriarchctl explain"));
+        }
+    }
+
+    /** The leader prefers a successor whose host has no defect, so one of those is enough. */
+    private void checkHostsOfSuccessors(Plan plan) {
+        List<Member> successors = replicas.stream().filter(this::canTakeOver).toList();
+        List<Reason> refusals =
+                successors.stream()
+                        .flatMap(it -> HostDefect.switchoverRefusal(view, it).stream())
+                        .toList();
+        if (refusals.size() == successors.size()) {
+            refusals.forEach(
+                    why ->
+                            plan.obstacle(
+                                    "the switchover would be refused, because " + why.sentence()));
+        } else {
+            successors.forEach(it -> HostDefect.warning(it).ifPresent(plan::note));
         }
     }
 

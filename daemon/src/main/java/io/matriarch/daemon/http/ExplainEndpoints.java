@@ -2,6 +2,7 @@ package io.matriarch.daemon.http;
 
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.RoleChangeCodec;
+import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.Rehearsal;
@@ -143,19 +144,38 @@ final class ExplainEndpoints {
         }
         return answer(
                 withTimeout(insight.rehearse(order.toStore(Optional.empty())))
-                        .thenCompose(it -> withLogins(it, view, order.leader().isPresent())),
+                        .thenCompose(it -> withMemberChecks(it, view, order.leader().isPresent())),
                 rehearsal ->
                         Response.json(
                                 rehearsal.possible() ? 200 : 412,
                                 ExplanationDocument.of(rehearsal)));
     }
 
-    private CompletionStage<Rehearsal> withLogins(
+    private CompletionStage<Rehearsal> withMemberChecks(
             Rehearsal result, ClusterView view, boolean switchover) {
-        return result.possible()
-                ? checks.rejectedLogins(view, result.successors())
-                        .thenApply(rejections -> result.with(rejections, switchover))
-                : CompletableFuture.completedFuture(result);
+        if (!result.possible()) {
+            return CompletableFuture.completedFuture(result);
+        }
+        return checks.rejectedLogins(view, result.successors())
+                .thenCombine(
+                        checks.alteredSettings(view),
+                        (rejections, settings) ->
+                                result.with(rejections, switchover)
+                                        .withWarnings(differences(settings, view, result)));
+    }
+
+    private static List<String> differences(
+            Map<String, AlteredSettings> settings, ClusterView view, Rehearsal result) {
+        return result.successors().stream()
+                .map(
+                        next ->
+                                view.leader()
+                                        .flatMap(
+                                                leader ->
+                                                        AlteredSettings.difference(
+                                                                settings, leader, next)))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     private Response withHints(Explanation explanation) {

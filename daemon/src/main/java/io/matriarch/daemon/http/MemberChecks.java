@@ -1,8 +1,10 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.LoginRejection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -17,6 +19,12 @@ public interface MemberChecks {
 
     /** Has all members log in to these. A member that does not respond in time is left out. */
     CompletionStage<List<LoginRejection>> rejectedLogins(ClusterView view, List<String> servers);
+
+    /** What ALTER SYSTEM has set here; empty if PostgreSQL does not respond. Blocks. */
+    Optional<AlteredSettings> alteredSettings();
+
+    /** The same of each member that responds in time. */
+    CompletionStage<Map<String, AlteredSettings>> alteredSettings(ClusterView view);
 
     /** Advice that is not a problem, and so raises no alert. Does not block. */
     List<String> hints();

@@ -72,6 +72,13 @@ final class MemberEndpoints {
         return now(Response.json(200, Map.of("errors", checks.restartError().stream().toList())));
     }
 
+    CompletionStage<Response> checkSettings(Request request) {
+        return now(
+                checks.alteredSettings()
+                        .map(settings -> Response.json(200, settings.document()))
+                        .orElseGet(() -> Response.text(503, "could not query PostgreSQL")));
+    }
+
     CompletionStage<Response> checkLogins(Request request) {
         RequestBody body = RequestBody.optional(request);
         if (body.refusal().isPresent()) {

@@ -118,6 +118,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 .withDryRun("POST", "config-check", cluster::checkConfig)
                 .withDryRun("POST", "restart-check", member::checkRestart)
                 .withDryRun("POST", "login-check", member::checkLogins)
+                .withDryRun("POST", "settings-check", member::checkSettings)
                 .withDryRun("POST", "switchover", explain.unlessDry(false, switchover::switchover))
                 .withDryRun("POST", "failover", explain.unlessDry(true, switchover::failover))
                 .guarded("DELETE", "switchover", switchover::cancel)

@@ -2,16 +2,21 @@ package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.http.MemberChecks;
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.LoginRejection;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.rest.RestClient;
 import io.matriarch.postgres.LocalPostgres;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -35,26 +40,59 @@ record DaemonChecks(LocalPostgres postgres, Supplier<RestClient> client) impleme
     @Override
     public CompletionStage<List<LoginRejection>> rejectedLogins(
             ClusterView view, List<String> servers) {
-        List<CompletableFuture<List<LoginRejection>>> responses =
-                view.members().values().stream()
-                        .flatMap(member -> member.apiUrl().stream())
-                        .map(url -> request(url, servers))
-                        .toList();
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> responses.stream().flatMap(it -> it.join().stream()).toList());
+        return askAll(
+                        view,
+                        "/login-check",
+                        Map.of("servers", servers),
+                        response -> Optional.of(LoginRejection.read(response)))
+                .thenApply(found -> found.values().stream().flatMap(List::stream).toList());
     }
 
-    private CompletableFuture<List<LoginRejection>> request(String url, List<String> servers) {
-        String body = Json.compact(Map.of("servers", servers));
-        return client.get()
-                .send("POST", url, "/login-check", Optional.of(body), TIMEOUT)
-                .thenApply(response -> LoginRejection.read(Json.object(response.body())))
-                .exceptionally(
-                        failure -> {
-                            // Patroni and earlier releases do not have this route.
-                            LOG.debug("no result of the login check from {}", url, failure);
-                            return List.of();
-                        });
+    @Override
+    public Optional<AlteredSettings> alteredSettings() {
+        return postgres.alteredSettings();
+    }
+
+    @Override
+    public CompletionStage<Map<String, AlteredSettings>> alteredSettings(ClusterView view) {
+        return askAll(view, "/settings-check", Map.of(), AlteredSettings::read);
+    }
+
+    /** Patroni and earlier releases do not have these routes, and are left out. */
+    private <T> CompletionStage<Map<String, T>> askAll(
+            ClusterView view,
+            String path,
+            Map<String, Object> body,
+            Function<Map<String, Object>, Optional<T>> reader) {
+        Map<String, T> results = new ConcurrentSkipListMap<>();
+        List<CompletableFuture<?>> requests = new ArrayList<>();
+        for (Member member : view.members().values()) {
+            if (member.apiUrl().isEmpty()) {
+                continue;
+            }
+            requests.add(
+                    client.get()
+                            .send(
+                                    "POST",
+                                    member.apiUrl().get(),
+                                    path,
+                                    Optional.of(Json.compact(body)),
+                                    TIMEOUT)
+                            .thenApply(response -> reader.apply(Json.object(response.body())))
+                            .thenAccept(
+                                    read -> read.ifPresent(it -> results.put(member.name(), it)))
+                            .exceptionally(
+                                    failure -> {
+                                        LOG.debug(
+                                                "no result of {} from {}",
+                                                path,
+                                                member.name(),
+                                                failure);
+                                        return null;
+                                    }));
+        }
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> results);
     }
 
     @Override

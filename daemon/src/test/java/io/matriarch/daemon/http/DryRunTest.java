@@ -2,12 +2,14 @@ package io.matriarch.daemon.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Rehearsal;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +68,26 @@ class DryRunTest {
         assertThat(api.call("POST", "/explain?failover", "{\"candidate\": \"pg2\"}"))
                 .startsWith("200")
                 .contains("no entry");
+    }
+
+    @Test
+    void namesValuesFromAlterSystemThatChange() {
+        AlteredSettings leader = new AlteredSettings(Map.of("jit", "off", "work_mem", "64MB"));
+        api.checks.settings = Map.of("pg1", leader, "pg3", new AlteredSettings(Map.of()));
+        assertThat(api.call("POST", "/explain", "{\"leader\": \"pg1\"}"))
+                .as("the successor has not responded")
+                .startsWith("200")
+                .doesNotContain("ALTER SYSTEM");
+
+        api.checks.settings =
+                Map.of(
+                        "pg1",
+                        leader,
+                        "pg2",
+                        new AlteredSettings(Map.of("jit", "off", "fsync", "off")));
+        assertThat(api.call("POST", "/explain", "{\"leader\": \"pg1\"}"))
+                .startsWith("200")
+                .contains("from pg1 to pg2: fsync (not set -> off), work_mem (64MB -> not set)");
     }
 
     @Test

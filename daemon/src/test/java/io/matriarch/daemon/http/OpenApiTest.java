@@ -126,6 +126,7 @@ class OpenApiTest {
         expect(202, "POST /reload", null);
         api.checks.rejections = List.of(new LoginRejection("pg1", "pg9", "rewind", "no entry"));
         expect(200, "POST /restart-check", null);
+        expect(200, "POST /settings-check", null);
         expect(200, "POST /login-check", "{'servers': ['pg9']}");
         expect(400, "POST /login-check", "{");
         api.memory.delete(Api.SCOPE, "config");

@@ -1,6 +1,7 @@
 package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PendingChange;
 import io.matriarch.engine.model.Placement;
@@ -10,6 +11,7 @@ import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.MemberEntry;
 import io.matriarch.spi.Value;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,6 +20,7 @@ final class MemberCodec {
     private static final String ID = "matriarch_id";
     private static final String TERM = "matriarch_term";
     private static final String RAFT_ADDRESS = "matriarch_raft_address";
+    private static final String DEFECTS = "matriarch_defects";
 
     private MemberCodec() {}
 
@@ -49,7 +52,31 @@ final class MemberCodec {
                 CopyProgress.of(fields.values().get(CopyProgress.KEY)),
                 fields.text(ID),
                 fields.object(TERM).flatMap(TermCodec::term),
-                new Placement(fields.text("site"), fields.text(RAFT_ADDRESS)));
+                new Placement(fields.text("site"), fields.text(RAFT_ADDRESS)),
+                defects(fields));
+    }
+
+    private static Optional<List<HostDefect>> defects(Fields fields) {
+        return fields.has(DEFECTS)
+                ? Optional.of(fields.children(DEFECTS).stream().map(MemberCodec::defect).toList())
+                : Optional.empty();
+    }
+
+    private static HostDefect defect(Fields fields) {
+        return new HostDefect(
+                fields.text("code").orElse(""),
+                fields.truthy("stops_logins"),
+                fields.text("need").orElse(""),
+                fields.text("error").orElse(""));
+    }
+
+    private static Map<String, Object> values(HostDefect defect) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("code", defect.code());
+        fields.put("stops_logins", defect.stopsLogins());
+        fields.put("need", defect.need());
+        fields.put("error", defect.error());
+        return fields;
     }
 
     /** Before JSON, the value was the connection URL, with the API's URL in its query. */
@@ -141,6 +168,9 @@ final class MemberCodec {
         member.id().ifPresent(id -> fields.put(ID, id));
         member.term().ifPresent(term -> fields.put(TERM, TermCodec.values(term)));
         member.placement().raftAddress().ifPresent(address -> fields.put(RAFT_ADDRESS, address));
+        member.defects()
+                .map(defects -> defects.stream().map(MemberCodec::values).toList())
+                .ifPresent(defects -> fields.put(DEFECTS, defects));
         return new MemberEntry(
                 member.name(),
                 new Value(Json.compact(fields), addresses(member)),

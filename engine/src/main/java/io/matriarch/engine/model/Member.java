@@ -1,5 +1,6 @@
 package io.matriarch.engine.model;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import java.util.Optional;
  * @param copy how far the copy is that fills its data directory
  * @param id identifies its data directory; empty for Patroni and for older releases
  * @param term the newest term that it knows, unless the leader's key has that term
+ * @param defects what its host lacks; empty for Patroni and for older releases, which do not check
  */
 public record Member(
         String name,
@@ -50,7 +52,8 @@ public record Member(
         Optional<CopyProgress> copy,
         Optional<String> id,
         Optional<Term> term,
-        Placement placement) {
+        Placement placement,
+        Optional<List<HostDefect>> defects) {
     public Member {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(tags, "tags");
@@ -91,7 +94,8 @@ public record Member(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Placement.NONE);
+                Placement.NONE,
+                Optional.empty());
     }
 
     /**
@@ -120,7 +124,8 @@ public record Member(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Placement.NONE);
+                Placement.NONE,
+                Optional.empty());
     }
 
     /** Whether nothing usable was published: a lease without a record. */

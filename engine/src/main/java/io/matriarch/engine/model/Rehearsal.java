@@ -35,16 +35,24 @@ public record Rehearsal(
      * count as possible. A failover does, because it may be the only way to get a primary.
      */
     public Rehearsal with(List<LoginRejection> rejections, boolean switchover) {
-        if (rejections.isEmpty()) {
-            return this;
+        if (switchover && rejections.stream().anyMatch(LoginRejection::stopsReplication)) {
+            String text =
+                    "the request would be accepted, but replication would stop: "
+                            + LoginRejection.text(rejections);
+            return new Rehearsal(false, text, atRisk, loss, prospects);
         }
-        String errors = LoginRejection.text(rejections);
-        boolean harmful =
-                switchover && rejections.stream().anyMatch(LoginRejection::stopsReplication);
-        String text =
-                harmful
-                        ? "the request would be accepted, but replication would stop: " + errors
-                        : sentence + ". Warning: " + errors;
-        return new Rehearsal(possible && !harmful, text, atRisk, loss, prospects);
+        return withWarnings(rejections.stream().map(LoginRejection::text).toList());
+    }
+
+    /** Adds what would not prevent the request, unless it is refused anyway. */
+    public Rehearsal withWarnings(List<String> warnings) {
+        return warnings.isEmpty() || !possible
+                ? this
+                : new Rehearsal(
+                        true,
+                        sentence + ". Warning: " + String.join("; ", warnings),
+                        atRisk,
+                        loss,
+                        prospects);
     }
 }

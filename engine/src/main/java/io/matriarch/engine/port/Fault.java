@@ -19,8 +19,6 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         FAILING_QUERY,
         /** The commit that tests whether commits wait for a standby has failed. */
         FAILING_COMMIT,
-        MISSING_LOCALE,
-        OTHER_COLLATION_VERSION,
         REJECTED_LOGIN,
         LOCK_OF_SESSION,
         LOCK_OF_PREPARED_TRANSACTION,

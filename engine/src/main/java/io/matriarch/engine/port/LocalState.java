@@ -1,9 +1,11 @@
 package io.matriarch.engine.port;
 
 import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PendingChange;
 import io.matriarch.engine.model.Role;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,6 +26,7 @@ import java.util.Optional;
  * @param stateSince monotonic nanoseconds at which the state was entered
  * @param copy how far the copy is that fills the data directory
  * @param receiver when a standby last had contact with its upstream server
+ * @param defects what this host lacked when it was last checked
  */
 public record LocalState(
         DataDirectory dataDirectory,
@@ -39,8 +42,9 @@ public record LocalState(
         Map<String, PendingChange> pendingRestart,
         long stateSince,
         Optional<CopyProgress> copy,
-        WalReceiverTimes receiver) {
-    /** A state without the times of the WAL receiver. */
+        WalReceiverTimes receiver,
+        List<HostDefect> defects) {
+    /** A state without the times of the WAL receiver, and without defects. */
     public LocalState(
             DataDirectory dataDirectory,
             String problem,
@@ -69,7 +73,8 @@ public record LocalState(
                 pendingRestart,
                 stateSince,
                 copy,
-                WalReceiverTimes.UNKNOWN);
+                WalReceiverTimes.UNKNOWN,
+                List.of());
     }
 
     /** What lies at data_dir. */

@@ -2,6 +2,7 @@ package io.matriarch.engine.rest;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Reason;
@@ -179,12 +180,7 @@ public final class SwitchoverChecks {
                 answers.keySet().stream()
                         .sorted()
                         .filter(name -> isGoodCandidate(answers.get(name)))
-                        .map(
-                                name ->
-                                        view.status()
-                                                .logicalSlots()
-                                                .switchoverRefusal(
-                                                        name, answers.get(name).orElseThrow()))
+                        .map(name -> switchoverRefusal(name, answers.get(name).orElseThrow()))
                         .toList();
         if (refusals.isEmpty()) {
             return Optional.of(noGoodCandidates());
@@ -197,6 +193,13 @@ public final class SwitchoverChecks {
                                         412,
                                         "switchover is not possible: %s; %s"
                                                 .formatted(why.sentence(), why.remedy())));
+    }
+
+    private Optional<Reason> switchoverRefusal(String name, PeerStatus status) {
+        return view.status()
+                .logicalSlots()
+                .switchoverRefusal(name, status)
+                .or(() -> HostDefect.switchoverRefusal(view, view.members().get(name)));
     }
 
     /** Check 14 failed for all. */

@@ -140,6 +140,7 @@ final class Publisher {
                 Optional.empty(),
                 m.id(),
                 m.term(),
-                m.placement());
+                m.placement(),
+                m.defects());
     }
 }

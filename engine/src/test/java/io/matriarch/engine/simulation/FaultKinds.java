@@ -102,6 +102,7 @@ final class FaultKinds {
     private static List<FaultKind> postgres() {
         return List.of(
                 of("crash-postgres MEMBER", c -> c.server().crash()),
+                flag("lack-locale", (tempo, on) -> tempo.lacksLocale = on),
                 flag("fail-start", (tempo, on) -> tempo.failsToStart = on),
                 flag("fail-pre-promote", (tempo, on) -> tempo.prePromoteFails = on),
                 flag("throttle-replication", (tempo, on) -> tempo.throttled = on),

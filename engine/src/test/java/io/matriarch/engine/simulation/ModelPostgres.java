@@ -4,6 +4,7 @@ import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
@@ -21,6 +22,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.engine.port.WalReceiverTimes;
 import io.matriarch.engine.replication.StalledStandby;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -235,7 +237,16 @@ final class ModelPostgres implements PostgresPort {
                 server.standbySignal(),
                 Map.of(),
                 stateSince,
-                Optional.empty());
+                Optional.empty(),
+                WalReceiverTimes.UNKNOWN,
+                server.tempo().lacksLocale
+                        ? List.of(
+                                new HostDefect(
+                                        "locale_missing",
+                                        true,
+                                        "a database needs a locale",
+                                        "not installed"))
+                        : List.of());
     }
 
     private LocalState.DataDirectory directory() {

@@ -230,7 +230,8 @@ class ModelTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        Placement.NONE);
+                        Placement.NONE,
+                        Optional.empty());
         script.peers(from).probe(peer, Duration.ofSeconds(2), answers::add);
         script.pass(3);
         return answers.get(0);

@@ -65,6 +65,7 @@ final class RandomSchedule {
         }
         ConsumerSeeds.planFaults(setup, generator, duration);
         ReplicationSeeds.planFaults(setup.noise(), generator, duration);
+        DefectSeeds.planFaults(cluster, generator, setup.noise(), duration);
         LeaseSeeds.planFaults(cluster, generator, setup.noise(), duration);
         generator.runFor(duration);
         generator.inject(FaultKinds.END);

@@ -153,6 +153,10 @@ final class Server {
         boolean slowStart;
         boolean slowQueries;
         boolean failsToStart;
+
+        /** The host lacks the locale of a database. */
+        boolean lacksLocale;
+
         boolean prePromoteFails;
         boolean laggingReplication;
 

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.diagnostics;
 
+import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Lsn;
@@ -85,6 +86,7 @@ public final class Diagnostics {
             Guardian guardian,
             ConfigFiles files,
             DiscardedWal discardedWal,
+            HostDefectMonitor hostDefects,
             Lanes lanes) {
         this.installation = installation;
         this.lifecycle = lifecycle;
@@ -93,7 +95,7 @@ public final class Diagnostics {
         this.stopper = stopper;
         this.guardian = guardian;
         this.threads = lanes.readers();
-        this.faultCheck = new FaultCheck(installation, overrides);
+        this.faultCheck = new FaultCheck(installation, overrides, hostDefects);
         this.faults = new BackgroundCheck<>("the sessions and settings", List.of(), threads);
         this.memberLogins = new MemberLogins(installation, dcs);
         this.logins =
@@ -132,6 +134,11 @@ public final class Diagnostics {
     /** Logs in to the selected members now, which can take some seconds for each. */
     public List<LoginRejection> rejectedLogins(Predicate<String> selected) {
         return memberLogins.check(selected);
+    }
+
+    /** What ALTER SYSTEM has set; empty if PostgreSQL does not respond. Blocks. */
+    public Optional<AlteredSettings> alteredSettings() {
+        return AlteredSettingsQuery.run(installation.get());
     }
 
     /** Whether the server was last seen as a primary with {@code archive_mode = off}. */

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs each {@link FaultQuery}. It has a connection of its own, so that a slow query cannot delay
- * the HA loop. It renews that connection at intervals, because an open session does not show that
- * logins fail.
+ * Runs each {@link FaultQuery}, and the {@link HostDefectMonitor}. It has a connection of its own,
+ * so that a slow query cannot delay the HA loop. It renews that connection at intervals, because an
+ * open session does not show that logins fail.
  */
 final class FaultCheck {
     private static final Logger log = LoggerFactory.getLogger(FaultCheck.class);
@@ -36,17 +36,20 @@ final class FaultCheck {
 
     private final Supplier<Installation> installation;
     private final ParameterOverrides overrides;
+    private final HostDefectMonitor hostDefects;
     private final Set<String> failing = new HashSet<>();
     private final AtomicReference<Connection> kept = new AtomicReference<>();
     private List<Fault> faults = List.of();
-    private Optional<Fault> locales = Optional.empty();
-    private long localesDueAt = System.nanoTime();
     private long loggedInAt;
     private long dueAt = System.nanoTime();
 
-    FaultCheck(Supplier<Installation> installation, ParameterOverrides overrides) {
+    FaultCheck(
+            Supplier<Installation> installation,
+            ParameterOverrides overrides,
+            HostDefectMonitor hostDefects) {
         this.installation = installation;
         this.overrides = overrides;
+        this.hostDefects = hostDefects;
     }
 
     /**
@@ -57,7 +60,6 @@ final class FaultCheck {
         if (status.isEmpty() || overrides.writesHeld()) {
             disconnect();
             faults = List.of();
-            localesDueAt = System.nanoTime();
         } else if (System.nanoTime() - dueAt >= 0) {
             dueAt = System.nanoTime() + INTERVAL.toNanos();
             faults = find(status.get().inRecovery());
@@ -75,17 +77,17 @@ final class FaultCheck {
             }
             for (FaultQuery query : FaultQuery.values()) {
                 if (query.appliesTo(standby)) {
-                    run(query.name(), () -> query.run(connection, ownRoles()))
-                            .ifPresent(found::add);
+                    run(
+                            query.name(),
+                            () -> query.run(connection, ownRoles()).ifPresent(found::add));
                 }
-            }
-            if (standby) {
-                checkLocales(connection).ifPresent(found::add);
             }
             // On a full server, the reserved slots are left to the operator.
             if (Sql.usesWalSender(connection)
                     || found.stream().anyMatch(it -> it.kind() == Fault.Kind.NO_FREE_CONNECTION)) {
                 disconnect();
+            } else {
+                run("HOST_DEFECTS", () -> hostDefects.poll(connection, standby));
             }
         } catch (SQLException e) {
             log.debug("the connection for diagnostics failed: {}", SqlErrors.text(e));
@@ -120,24 +122,14 @@ final class FaultCheck {
                 .map(e -> Fault.of(Fault.Kind.BROKEN_LOGIN, SqlErrors.text(e)));
     }
 
-    /** Less often than the others, because PostgreSQL logs an error for each missing locale. */
-    private Optional<Fault> checkLocales(Connection connection) throws SQLException {
-        if (System.nanoTime() - localesDueAt >= 0) {
-            locales = run("LOCALES", () -> LocaleCheck.run(connection));
-            localesDueAt = System.nanoTime() + LOGIN_INTERVAL.toNanos();
-        }
-        return locales;
-    }
-
     private interface Query {
-        Optional<Fault> run() throws SQLException;
+        void run() throws SQLException;
     }
 
-    private Optional<Fault> run(String name, Query query) throws SQLException {
+    private void run(String name, Query query) throws SQLException {
         try {
-            Optional<Fault> fault = query.run();
+            query.run();
             failing.remove(name);
-            return fault;
         } catch (SQLException e) {
             if (Sql.connectionLost(e)) {
                 throw e;
@@ -145,7 +137,6 @@ final class FaultCheck {
             if (failing.add(name)) {
                 log.warn("could not run the diagnostic query {}: {}", name, SqlErrors.text(e));
             }
-            return Optional.empty();
         }
     }
 

@@ -8,9 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.model.MemberState;
-import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.port.ActionResult;
-import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure;
@@ -266,30 +264,6 @@ class ReplicationDiagnosticsTest {
         // Builds of PostgreSQL without translations still send English.
         assertThat(primary.sql("SHOW lc_messages")).isEqualTo(german);
         assertFailure(standby, Cause.WAL_REMOVED, "0000000100000000");
-    }
-
-    /** The catalog is changed, because both servers run on the same host. */
-    @Test
-    void aMissingLocaleAndAnotherCollationVersion() throws Exception {
-        primary.sql("CREATE DATABASE app");
-        primary.sql("UPDATE pg_database SET datctype = 'xx_XX.UTF-8' WHERE datname = 'app'");
-        Standbys.cloneFrom(primary, standby);
-        assertThat(
-                        Diagnoses.<String>awaitPresent(
-                                standby, it -> it.evidence(Fault.Kind.MISSING_LOCALE)))
-                .isEqualTo("database \"app\" needs the locale \"xx_XX.UTF-8\"");
-        assertThat(Diagnoses.observeAndDiagnose(primary).faults()).isEmpty();
-
-        if (PostgresFeature.DATABASE_COLLATION_VERSION.isIn(primary.major())) {
-            primary.sql("UPDATE pg_database SET datctype = datcollate WHERE datname = 'app'");
-            primary.sql(
-                    "CREATE DATABASE sorted TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'de'");
-            primary.sql("UPDATE pg_database SET datcollversion = '1.0' WHERE datname = 'sorted'");
-            assertThat(
-                            Diagnoses.<String>awaitPresent(
-                                    standby, it -> it.evidence(Fault.Kind.OTHER_COLLATION_VERSION)))
-                    .startsWith("database \"sorted\" was created with collation version 1.0");
-        }
     }
 
     @Test

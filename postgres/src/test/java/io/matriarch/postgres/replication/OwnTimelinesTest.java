@@ -167,7 +167,8 @@ class OwnTimelinesTest {
                 Optional.empty(),
                 term.map(any -> "id"),
                 term,
-                Placement.NONE);
+                Placement.NONE,
+                Optional.empty());
     }
 
     private static ClusterView view(

@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.election;
 
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * @param deferralOver members that this one has waited for long enough
  * @param catchUpOver members that this one has fetched WAL from for long enough
  * @param missingSlots how many logical slots each member lacks, where that is known
+ * @param defects of each member's host, where they count
  */
 public record Ballot(
         Contender me,
@@ -25,7 +27,8 @@ public record Ballot(
         Optional<FailoverRequest> request,
         Set<String> deferralOver,
         Set<String> catchUpOver,
-        Map<String, Integer> missingSlots) {
+        Map<String, Integer> missingSlots,
+        Map<String, HostDefect.Severity> defects) {
 
     /**
      * The settings that matter in an election.
@@ -63,6 +66,13 @@ public record Ballot(
     int compareSlots(Contender a, Contender b) {
         return missingSlots.containsKey(a.name()) && missingSlots.containsKey(b.name())
                 ? missingSlots.get(b.name()) - missingSlots.get(a.name())
+                : 0;
+    }
+
+    /** Positive if the first member's host is known to have less severe defects. */
+    int compareDefects(Contender a, Contender b) {
+        return defects.containsKey(a.name()) && defects.containsKey(b.name())
+                ? defects.get(b.name()).compareTo(defects.get(a.name()))
                 : 0;
     }
 

@@ -155,6 +155,7 @@ public final class Election {
             case SLOTS -> ballot.compareSlots(a, b);
             case SYNCHRONOUS -> Boolean.compare(isSynchronous(a), isSynchronous(b));
             case POSITION -> current.standingOf(a).compareTo(current.standingOf(b));
+            case DEFECTS -> ballot.compareDefects(a, b);
             case SITE -> Boolean.compare(ballot.isInPreferredSite(a), ballot.isInPreferredSite(b));
             case PRIORITY -> Integer.compare(a.priority(), b.priority());
         };

@@ -39,6 +39,8 @@ public sealed interface Verdict {
         SYNCHRONOUS,
         /** The other member has more WAL. */
         POSITION,
+        /** The other member's host has less severe defects. */
+        DEFECTS,
         /**
          * The other member is in the last leader's site, or outside it if a switchover leaves it.
          */

@@ -9,6 +9,7 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation.Prospect;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.Settings;
@@ -47,9 +48,15 @@ public final class Rehearsals {
                             + " cannot read the cluster state because the DCS is unreachable");
         }
         Rehearsals rehearsals = new Rehearsals(here, request);
-        return rehearsals.cluster.leader().isPresent()
-                ? rehearsals.byLeader(rehearsals.cluster.leader().get())
-                : rehearsals.withoutLeader();
+        Rehearsal result =
+                rehearsals.cluster.leader().isPresent()
+                        ? rehearsals.byLeader(rehearsals.cluster.leader().get())
+                        : rehearsals.withoutLeader();
+        return result.withWarnings(
+                result.successors().stream()
+                        .map(here.cluster().members()::get)
+                        .flatMap(member -> HostDefect.warning(member).stream())
+                        .toList());
     }
 
     private Rehearsal byLeader(String leader) {

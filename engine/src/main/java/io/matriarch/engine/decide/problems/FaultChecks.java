@@ -36,8 +36,6 @@ final class FaultChecks {
             case BROKEN_LOGIN -> brokenLogin();
             case FAILING_QUERY, FAILING_COMMIT ->
                     throw new IllegalArgumentException(fault.kind() + " is only evidence");
-            case MISSING_LOCALE -> missingLocale();
-            case OTHER_COLLATION_VERSION -> otherCollationVersion();
             case REJECTED_LOGIN -> rejectedLogin();
             case LOCK_OF_SESSION ->
                     withFix(
@@ -109,26 +107,6 @@ final class FaultChecks {
                 .withRemedy(
                         "fix the cause of this error; if a shared memory segment is missing, set RemoveIPC=no in logind.conf, and restart PostgreSQL",
                         Commands.ctl(s, "restart", name));
-    }
-
-    private Finding missingLocale() {
-        return Finding.of(
-                        ProblemCode.LOCALE_MISSING,
-                        "the host of %s lacks the locale of a database, so every login to it would fail after a failover"
-                                .formatted(name))
-                .withRemedy(
-                        "install that locale on %s, as on the primary, and restart PostgreSQL there"
-                                .formatted(name),
-                        Commands.ctl(s, "restart", name));
-    }
-
-    private Finding otherCollationVersion() {
-        return Finding.of(
-                        ProblemCode.COLLATION_VERSION_DIFFERS,
-                        "%s has another version of a collation, so its indexes on text can give wrong results"
-                                .formatted(name))
-                .withRemedy(
-                        "give all hosts the same versions of glibc and ICU; if that is a new version, then run REINDEX DATABASE and ALTER DATABASE ... REFRESH COLLATION VERSION on the primary");
     }
 
     private Finding rejectedLogin() {

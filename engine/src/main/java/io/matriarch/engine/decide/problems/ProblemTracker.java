@@ -47,6 +47,7 @@ public final class ProblemTracker {
         findings.addAll(new FaultChecks(facts).check());
         findings.addAll(new ReplicationChecks(facts).check());
         findings.addAll(LogicalSlotChecks.check(s));
+        findings.addAll(HostDefectChecks.check(s));
         findings.addAll(new ClusterChecks(facts, this).check());
         DiscardedCommitsCheck.check(facts).ifPresent(findings::add);
         dropEffects(findings);

@@ -85,7 +85,8 @@ public final class Ballots {
                 request,
                 vacancy.deferralOver(s),
                 vacancy.catchUpOver(s),
-                SlotRules.missingCounts(s));
+                SlotRules.missingCounts(s),
+                DefectRules.severities(s));
     }
 
     /**
@@ -115,6 +116,7 @@ public final class Ballots {
                 request,
                 Set.of(),
                 Set.of(),
+                Map.of(),
                 Map.of());
     }
 

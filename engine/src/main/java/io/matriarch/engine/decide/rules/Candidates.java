@@ -117,10 +117,13 @@ public final class Candidates {
         return among(candidates, member -> refusal(member, needed), askAgain);
     }
 
-    /** Logical slots are checked before the primary is stopped, when no position is needed yet. */
+    /**
+     * Slots and defects are checked before the primary is stopped, when no position is needed yet.
+     */
     private Optional<Reason> refusal(Member candidate, Optional<Lsn> needed) {
         return unreadiness(candidate, needed)
-                .or(() -> SlotRules.refusal(s, candidate.name()).filter(any -> needed.isEmpty()));
+                .or(() -> SlotRules.refusal(s, candidate.name()).filter(any -> needed.isEmpty()))
+                .or(() -> DefectRules.refusal(s, candidate).filter(any -> needed.isEmpty()));
     }
 
     private Check among(

@@ -63,6 +63,7 @@ final class ElectionReasons {
             case SLOTS -> SlotRules.deferral(s, other.name());
             case SYNCHRONOUS -> asynchronous(s, s.me().name(), s.recorded().syncSets().get(0));
             case POSITION -> behind(s, other);
+            case DEFECTS -> DefectRules.deferral(s, other.name());
             case SITE -> Reasons.mine(s).site(other.name(), other.placement().site().orElseThrow());
             case PRIORITY ->
                     Reasons.mine(s)

@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Cascade;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings.Synchronous;
@@ -31,7 +32,11 @@ public final class SyncCandidates {
         this.streaming = situation.local().status().orElseThrow().synchronous().streaming();
     }
 
-    private record Candidate(Member member, Standby standby) {}
+    private record Candidate(Member member, Standby standby) {
+        HostDefect.Severity defect() {
+            return HostDefect.severity(member);
+        }
+    }
 
     /** Names of the fit, the best first. */
     public List<String> fit() {
@@ -47,7 +52,9 @@ public final class SyncCandidates {
         }
         fit.sort(
                 Comparator.comparing((Candidate c) -> c.member().tags().nofailover())
+                        .thenComparing(c -> c.defect() == HostDefect.Severity.STOPS_LOGINS)
                         .thenComparing(c -> -c.member().tags().syncPriority())
+                        .thenComparing(Candidate::defect)
                         .thenComparing(c -> -STATES.indexOf(c.standby().state()))
                         .thenComparing(c -> c.standby().reached(), Comparator.reverseOrder())
                         .thenComparing(c -> c.member().name()));

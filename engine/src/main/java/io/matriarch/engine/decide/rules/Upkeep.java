@@ -106,7 +106,8 @@ public final class Upkeep {
                 local.copy(),
                 Optional.of(s.memory().terms().memberId()),
                 s.term().filter(term -> !isPublishedByLeader(s, term)),
-                s.me().placement());
+                s.me().placement(),
+                Optional.of(local.defects()));
     }
 
     /** Then a change of the term costs one write to the DCS, and not one for each member. */

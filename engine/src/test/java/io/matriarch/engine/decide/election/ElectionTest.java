@@ -505,7 +505,8 @@ class ElectionTest {
                     request,
                     deferralOver,
                     catchUpOver,
-                    missingSlots);
+                    missingSlots,
+                    Map.of());
         }
     }
 }

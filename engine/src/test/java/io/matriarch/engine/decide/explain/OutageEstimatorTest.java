@@ -16,6 +16,7 @@ import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Version;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -197,7 +198,8 @@ class OutageEstimatorTest {
                 local.stateSince(),
                 local.copy(),
                 new WalReceiverTimes(
-                        Optional.of(wall(lastWal)), disconnected.map(OutageEstimatorTest::wall)));
+                        Optional.of(wall(lastWal)), disconnected.map(OutageEstimatorTest::wall)),
+                List.of());
     }
 
     private ClusterView view(int at) {

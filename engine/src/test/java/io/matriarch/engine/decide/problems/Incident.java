@@ -7,6 +7,7 @@ import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PeerStatus;
@@ -189,6 +190,12 @@ final class Incident {
                         1,
                         Optional.empty());
         server = with(server, "discarded", List.of(commits));
+        return this;
+    }
+
+    Incident defect(String code, boolean stopsLogins) {
+        HostDefect defect = new HostDefect(code, stopsLogins, "app needs it", "its error");
+        local = state -> with(state, "defects", List.of(defect));
         return this;
     }
 

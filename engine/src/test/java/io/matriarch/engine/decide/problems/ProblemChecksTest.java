@@ -616,11 +616,10 @@ class ProblemChecksTest {
                         "its own key"),
                 fault(Fault.Kind.BROKEN_LOGIN, "critical logins_failing", "RemoveIPC"),
                 fault(Fault.Kind.REJECTED_LOGIN, "warning member_login_rejected", "pg_hba"),
-                fault(Fault.Kind.MISSING_LOCALE, "warning locale_missing", "install that locale"),
-                fault(
-                        Fault.Kind.OTHER_COLLATION_VERSION,
-                        "warning collation_version_differs",
-                        "REINDEX"),
+                defect(onReplica(), true, "warning locale_missing", "install that locale"),
+                defect(onPrimary(), true, "critical locale_missing", "restart"),
+                defect(onPrimary(), false, "warning file_missing", "its package"),
+                defect(onReplica(), false, "warning collation_version_differs", "REINDEX"),
                 fault(Fault.Kind.MISSING_SLOT, "warning slot_missing", "edit-config"),
                 fault(Fault.Kind.LOST_SLOT, "warning slot_invalidated", "resynchronize"),
                 fault(
@@ -632,6 +631,14 @@ class ProblemChecksTest {
                 fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
                 fault(Fault.Kind.SOME_POOLERS, "warning pooler_failing", "pgbouncer.ini"),
                 fault(Fault.Kind.ALL_POOLERS, "critical pooler_failing", "pgbouncer.ini"));
+    }
+
+    private static Row defect(Incident member, boolean logins, String expected, String remedy) {
+        return new Row(
+                member.defect(expected.split(" ")[1], logins),
+                expected,
+                "app needs it (its error)",
+                remedy);
     }
 
     private static Row fault(Fault.Kind kind, String expected, String advice) {

@@ -170,6 +170,7 @@ final class ModelElection {
                         s.request,
                         deferralOver,
                         catchUpOver,
+                        Map.of(),
                         Map.of()));
     }
 

@@ -25,6 +25,7 @@ import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -155,7 +156,8 @@ public final class Situations {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Placement.NONE);
+                Placement.NONE,
+                Optional.empty());
     }
 
     public static LocalState running(boolean recovery, int timeline, long position) {
@@ -625,7 +627,8 @@ public final class Situations {
                         m.copy(),
                         m.id(),
                         m.term(),
-                        Placement.NONE));
+                        Placement.NONE,
+                        Optional.empty()));
         return this;
     }
 
@@ -665,7 +668,8 @@ public final class Situations {
                         Optional.empty(),
                         m.id(),
                         m.term(),
-                        Placement.NONE));
+                        Placement.NONE,
+                        Optional.empty()));
         return this;
     }
 
@@ -1079,7 +1083,38 @@ public final class Situations {
                         m.copy(),
                         Optional.of(memberId),
                         published,
-                        Placement.NONE));
+                        Placement.NONE,
+                        Optional.empty()));
+        return this;
+    }
+
+    /** The member's key lists these defects. Without this call, it is like Patroni's. */
+    public Situations defects(String name, HostDefect... defects) {
+        Member m = members.getOrDefault(name, member(name));
+        members.put(
+                name,
+                new Member(
+                        name,
+                        m.connUrl(),
+                        m.apiUrl(),
+                        m.state(),
+                        m.role(),
+                        m.version(),
+                        m.tags(),
+                        m.position(),
+                        m.received(),
+                        m.replayed(),
+                        m.replicationState(),
+                        m.timeline(),
+                        m.checkpointAfterPromote(),
+                        m.pendingRestart(),
+                        m.scheduledRestart(),
+                        m.pause(),
+                        m.copy(),
+                        m.id(),
+                        m.term(),
+                        m.placement(),
+                        Optional.of(List.of(defects))));
         return this;
     }
 
