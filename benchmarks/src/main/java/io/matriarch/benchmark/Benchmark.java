@@ -1,5 +1,6 @@
 package io.matriarch.benchmark;
 
+import io.matriarch.benchmark.costs.CatalogBenchmark;
 import io.matriarch.benchmark.costs.Costs;
 import io.matriarch.benchmark.load.Managed;
 import io.matriarch.benchmark.measuring.Environment;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Option;
         name = "benchmarks/run",
         mixinStandardHelpOptions = true,
         subcommands = {
+            CatalogBenchmark.class,
             Costs.class,
             GeneratedBenchmark.class,
             Managed.class,

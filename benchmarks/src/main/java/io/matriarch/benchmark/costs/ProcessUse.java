@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 
 /**
  * What a process uses, as the kernel tells.
@@ -29,13 +30,31 @@ record ProcessUse(long residentKb, long shareKb, long ownKb, Duration cpu) {
     }
 
     static ProcessUse of(String status, String stat) {
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).trim().split(" ");
-        long ticks = Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[USER_TICKS + 1]);
         return new ProcessUse(
                 number(status, "VmRSS:"),
                 number(status, "Pss:"),
                 number(status, "RssAnon:"),
-                Duration.ofMillis(ticks * 1000 / TICKS_PER_SECOND));
+                cpu(stat, 2));
+    }
+
+    /** The CPU time of the process and of its children, including those that have exited. */
+    static Duration cpuWithChildren(long pid) throws IOException {
+        return ProcessHandle.of(pid).stream()
+                .flatMap(ProcessHandle::children)
+                .flatMap(child -> child.info().totalCpuDuration().stream())
+                .reduce(
+                        cpu(Files.readString(Path.of("/proc", Long.toString(pid), "stat")), 4),
+                        Duration::plus);
+    }
+
+    /** The user and system time are followed by those of the children that have exited. */
+    private static Duration cpu(String stat, int counters) {
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).trim().split(" ");
+        long ticks =
+                Arrays.stream(fields, USER_TICKS, USER_TICKS + counters)
+                        .mapToLong(Long::parseLong)
+                        .sum();
+        return Duration.ofMillis(ticks * 1000 / TICKS_PER_SECOND);
     }
 
     /** What the process has written to files on disk since its start, counted in whole pages. */

@@ -238,6 +238,19 @@ class RollingRestartPlanTest {
     }
 
     @Test
+    void successorsOnWhichLoginsWouldFailAreAnObstacle() throws Exception {
+        String key =
+                "{'api_url':'http://localhost/patroni','conn_url':'postgres://localhost/postgres','state':'running','matriarch_defects':[{'stops_logins':true,'need':'app needs de_DE'}]}";
+        cluster.put("members/pg2", key);
+        assertThat(cluster.runner().dryRun(procedure(false))).isEqualTo(Verdict.DONE);
+        assertThat(cluster.output()).contains("on pg2, app needs de_DE");
+
+        cluster.put("members/pg3", key);
+        assertThat(run(false)).isEqualTo(Verdict.REFUSED);
+        assertThat(cluster.actions).isEmpty();
+    }
+
+    @Test
     void aMemberThatWouldNotStartOrReplicateIsAnObstacle() throws Exception {
         cluster.server("pg2").checkResult = "{\"errors\": [\"no library\"]}";
         cluster.server("pg3").checkResult =
