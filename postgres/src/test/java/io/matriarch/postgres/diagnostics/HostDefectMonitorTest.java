@@ -54,8 +54,7 @@ class HostDefectMonitorTest {
                         + """
                 ; CREATE COLLATION used (LOCALE = 'C.UTF-8'); CREATE COLLATION unused FROM used;
                 UPDATE pg_collation SET collcollate = 'yy_YY' WHERE collname = 'unused';
-                CREATE COLLATION icu (PROVIDER = icu, LOCALE = 'de');
-                CREATE TABLE t (a text COLLATE used, b text COLLATE icu);
+                CREATE TABLE t (a text COLLATE used);
                 CREATE TEXT SEARCH DICTIONARY words (TEMPLATE = simple, STOPWORDS = english)
                 """);
     }
@@ -77,7 +76,6 @@ class HostDefectMonitorTest {
             function "geo_area" in database "app" needs the library "$libdir/gis" | file_missing | false | UPDATE pg_proc SET probin = '$libdir/%s' WHERE proname = 'geo_area' | gis | plpgsql
             dictionary "words" in database "app" needs the file "own.stop" | file_missing | false | UPDATE pg_ts_dict SET dictinitoption = $$stopwords = '%s'$$ WHERE dictname = 'words' | own | english
             collation "used" in database "app" needs the locale "xx_XX" | locale_missing | false | UPDATE pg_collation SET collcollate = %s WHERE collname = 'used' | 'xx_XX' | collctype
-            collation "icu" in database "app" needs the collation version 1.0 | collation_version_differs | false | UPDATE pg_collation SET collversion = %s WHERE collname = 'icu' | '1.0' | pg_collation_actual_version(oid)
             """)
     void aDefectIsReportedUntilItIsRepaired(
             String need,
@@ -125,8 +123,12 @@ class HostDefectMonitorTest {
     }
 
     @Test
-    void theObservationHasTheDefects() throws Exception {
-        boolean versions = PostgresFeature.DATABASE_COLLATION_VERSION.isIn(node.major());
+    void aLocaleAndCollationVersionsAreObserved() throws Exception {
+        // Some builds of PostgreSQL have no ICU.
+        boolean versions =
+                PostgresFeature.DATABASE_COLLATION_VERSION.isIn(node.major())
+                        && node.sql("SELECT 'i' IN (SELECT collprovider FROM pg_collation)")
+                                .equals("t");
         node.sql(
                 "CREATE DATABASE sorted TEMPLATE template0"
                         + (versions
@@ -144,6 +146,17 @@ class HostDefectMonitorTest {
                                     : List.of("locale_missing"));
         } finally {
             node.sql("DROP DATABASE sorted");
+        }
+        if (versions) {
+            execute(
+                    "app",
+                    "CREATE COLLATION icu (PROVIDER = icu, LOCALE = 'de', VERSION = '1.0'); ALTER TABLE t ADD b text COLLATE icu");
+            assertThat(poll(2, true))
+                    .extracting(HostDefect::need)
+                    .containsExactly(
+                            "collation \"icu\" in database \"app\" needs the collation version 1.0");
+            execute("app", "ALTER COLLATION icu REFRESH VERSION");
+            assertThat(poll(1, true)).isEmpty();
         }
     }
 
