@@ -85,7 +85,7 @@ postgres_facts() {
         echo "another PostgreSQL server uses port $3; stop and disable it" | fact error
     fi
     printf '%s\n' "$4" >"$work/postgresql.conf"
-    if ! "${bin}postgres" -C shared_preload_libraries -D "$work" >"$work/libraries" 2>"$work/errors"; then
+    if ! "${bin}postgres" -C shared_preload_libraries -D "$work" --lc_messages=C >"$work/libraries" 2>"$work/errors"; then
         sed -n 's/ in file ".*//; s/.*LOG:  *\(.*parameter.*\)/postgresql.parameters: \1/p' "$work/errors" | fact error
     elif ! grep -q ^dynamic_library_path "$work/postgresql.conf" && libdir=$("${bin}pg_config" --pkglibdir); then
         tr , '\n' <"$work/libraries" | tr -d '" ' | grep -x '[^/.]\+' | while read -r library; do

@@ -182,7 +182,8 @@ public final class UsableParameters {
                                             installation.get().config().dataDir(),
                                             "--config-file=/dev/null",
                                             "-C",
-                                            name));
+                                            name,
+                                            "--lc_messages=C"));
             return result.ok() || !result.output().contains("unrecognized configuration parameter");
         } catch (IOException e) {
             log.warn("could not validate parameter \"{}\": {}", name, ErrorText.of(e));

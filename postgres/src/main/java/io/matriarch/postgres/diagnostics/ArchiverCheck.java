@@ -6,6 +6,7 @@ import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MessageCatalogs;
 import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerLog;
@@ -57,6 +58,7 @@ final class ArchiverCheck {
                     .thenComparing(Comparator.naturalOrder());
 
     private final Supplier<Installation> installation;
+    private final MessageCatalogs catalogs;
     private final PostmasterTracker tracker;
     private final DcsCache dcs;
     private final ParameterOverrides overrides;
@@ -74,6 +76,7 @@ final class ArchiverCheck {
             DcsCache dcs,
             ParameterOverrides overrides) {
         this.installation = installation;
+        this.catalogs = new MessageCatalogs(installation);
         this.tracker = tracker;
         this.dcs = dcs;
         this.overrides = overrides;
@@ -156,7 +159,7 @@ final class ArchiverCheck {
                                                 server ->
                                                         ServerLog.of(
                                                                 ProcFs.of(server.pid(), "fd/2"))))
-                .flatMap(ServerLog::archiverError);
+                .flatMap(it -> it.archiverError(catalogs.translations()));
     }
 
     private List<String> waitingFiles() throws IOException {

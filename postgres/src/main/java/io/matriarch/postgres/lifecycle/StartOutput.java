@@ -2,6 +2,7 @@ package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MessageCatalogs;
 import io.matriarch.postgres.server.ServerLog;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
@@ -51,9 +52,11 @@ final class StartOutput {
             """;
 
     private final Supplier<Installation> installation;
+    private final MessageCatalogs catalogs;
 
     StartOutput(Supplier<Installation> installation) {
         this.installation = installation;
+        this.catalogs = new MessageCatalogs(installation);
     }
 
     /** Base backups and pg_rewind skip files with this prefix. */
@@ -80,11 +83,11 @@ final class StartOutput {
         while (!output.lines().contains(END) && !deadline.passed() && wait.tick()) {
             output = ServerLog.of(file());
         }
-        return output.startError()
+        return output.startError(catalogs.translations())
                 .or(
                         () ->
                                 ServerLog.ofCollector(installation.get().dataPath())
-                                        .flatMap(ServerLog::startError));
+                                        .flatMap(it -> it.startError(catalogs.translations())));
     }
 
     void discard() {

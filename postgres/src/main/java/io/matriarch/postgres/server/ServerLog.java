@@ -1,5 +1,7 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.NativeText;
+import io.matriarch.postgres.server.Translations.Message;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last lines of PostgreSQL's output, and the errors in them. Only English messages are
- * recognized. Statements are never returned, because the evidence of a problem is public.
+ * The last lines of PostgreSQL's output, and the errors in them. An error keeps its language, but
+ * gets the English name of its level. Statements are never returned, because the evidence of a
+ * problem is public.
  */
 public record ServerLog(List<String> lines) {
     private static final Logger log = LoggerFactory.getLogger(ServerLog.class);
@@ -25,8 +27,11 @@ public record ServerLog(List<String> lines) {
     private static final int COMMAND_LINES = 5;
     private static final String COLLECTED = "stderr ";
 
-    /** A line that begins with a tab continues a message. */
-    private static final Pattern MESSAGE = Pattern.compile("(?!\\t).*?\\b([A-Z]+[1-5]?): {2}(.*)");
+    /** The first message of a start has the version, which is not translated. */
+    private static final Pattern VERSION = Pattern.compile("PostgreSQL \\d");
+
+    private static final Pattern ARCHIVER_FAILED =
+            Pattern.compile("^archive command (failed|was terminated) ");
 
     private static final Pattern OF_DAEMON = Pattern.compile("\\S+ \\S+ [A-Z]+: .*|\\{.*");
 
@@ -45,12 +50,26 @@ public record ServerLog(List<String> lines) {
         }
         try (InputStream in = Files.newInputStream(file)) {
             long skipped = in.skip(Math.max(0, Files.size(file) - TAIL_BYTES));
-            String text = new String(in.readNBytes(TAIL_BYTES), StandardCharsets.UTF_8);
-            return new ServerLog(text.lines().skip(skipped > 0 ? 1 : 0).toList());
+            String bytes = new String(in.readNBytes(TAIL_BYTES), StandardCharsets.ISO_8859_1);
+            return new ServerLog(
+                    bytes.lines().skip(skipped > 0 ? 1 : 0).map(ServerLog::decode).toList());
         } catch (IOException e) {
             log.debug("could not read \"{}\": {}", file, ErrorText.of(e));
             return new ServerLog(List.of());
         }
+    }
+
+    /** A session logs in the encoding of its database, and the postmaster in that of the locale. */
+    private static String decode(String line) {
+        byte[] bytes = line.getBytes(StandardCharsets.ISO_8859_1);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return text.indexOf('\uFFFD') < 0 ? text : new String(bytes, NativeText.CHARSET);
+    }
+
+    /** Whether the translations of this format string of PostgreSQL are needed. */
+    static boolean looksFor(String english) {
+        return Stream.of(HARMLESS, SUMMARY, ARCHIVER_FAILED)
+                .anyMatch(it -> it.matcher(english).find());
     }
 
     /** The end of the logging collector's file, if the last postmaster had one. */
@@ -62,21 +81,25 @@ public record ServerLog(List<String> lines) {
     }
 
     /** The error that ended the last start, with its detail and hint. */
-    public Optional<String> startError() {
-        for (int i = lines.size() - 1;
-                i >= 0 && !lines.get(i).contains("starting PostgreSQL ");
-                i--) {
-            Optional<String> error =
-                    message(i, "FATAL|PANIC").filter(HARMLESS.asPredicate().negate());
+    public Optional<String> startError(Translations language) {
+        for (int i = lines.size() - 1; i >= 0; i--) {
+            if (message(language, i, "LOG")
+                    .filter(it -> VERSION.matcher(it.text()).find())
+                    .isPresent()) {
+                break;
+            }
+            Optional<Message> error =
+                    message(language, i, "FATAL|PANIC")
+                            .filter(it -> !language.matches(it, HARMLESS));
             if (error.isPresent()) {
-                int before = message(i - 1, "CONTEXT|HINT").isPresent() ? i - 2 : i - 1;
+                int before = message(language, i - 1, "CONTEXT|HINT").isPresent() ? i - 2 : i - 1;
+                Optional<Message> reason =
+                        message(language, before, "LOG|WARNING")
+                                .filter(any -> language.matches(error.get(), SUMMARY));
                 return Optional.of(
-                        Stream.of(
-                                        message(before, "LOG|WARNING")
-                                                .filter(any -> SUMMARY.matcher(error.get()).find()),
-                                        error,
-                                        message(i + 1, "DETAIL|HINT"))
+                        Stream.of(reason, error, message(language, i + 1, "DETAIL|HINT"))
                                 .flatMap(Optional::stream)
+                                .map(Message::line)
                                 .collect(Collectors.joining("; ")));
             }
         }
@@ -84,18 +107,16 @@ public record ServerLog(List<String> lines) {
     }
 
     /** The output and the exit code of the last archive_command that failed. */
-    public Optional<String> archiverError() {
+    public Optional<String> archiverError(Translations language) {
         for (int i = lines.size() - 1; i >= 0; i--) {
             Optional<String> error =
-                    message(i, "LOG|FATAL")
-                            .filter(
-                                    text ->
-                                            text.matches(
-                                                    "\\w+: (\\w{5}: )?archive command (failed|was terminated) .*"));
+                    message(language, i, "LOG|FATAL")
+                            .filter(it -> language.matches(it, ARCHIVER_FAILED))
+                            .map(Message::line);
             if (error.isPresent()) {
                 int first = i;
                 while (first > Math.max(0, i - COMMAND_LINES)
-                        && isCommandOutput(lines.get(first - 1))) {
+                        && isCommandOutput(language, lines.get(first - 1))) {
                     first--;
                 }
                 return Optional.of(
@@ -117,17 +138,15 @@ public record ServerLog(List<String> lines) {
                 .collect(Collectors.joining("; "));
     }
 
-    private static boolean isCommandOutput(String line) {
+    private static boolean isCommandOutput(Translations language, String line) {
         return !line.startsWith("\t")
-                && !MESSAGE.matcher(line).matches()
+                && language.parse(line).isEmpty()
                 && !OF_DAEMON.matcher(line).matches();
     }
 
     /** The line without its prefix, if it is a message of one of these levels. */
-    private Optional<String> message(int index, String levels) {
-        Matcher line = MESSAGE.matcher(index >= 0 && index < lines.size() ? lines.get(index) : "");
-        return line.matches() && line.group(1).matches(levels)
-                ? Optional.of(line.group(1) + ": " + line.group(2))
-                : Optional.empty();
+    private Optional<Message> message(Translations language, int index, String levels) {
+        return language.parse(index >= 0 && index < lines.size() ? lines.get(index) : "")
+                .filter(it -> it.level().matches(levels));
     }
 }

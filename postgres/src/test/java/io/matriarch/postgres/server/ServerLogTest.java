@@ -3,11 +3,25 @@ package io.matriarch.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerLogTest {
+
+    private static final Translations RUSSIAN =
+            new Translations(
+                    Map.of(
+                            "ВАЖНО",
+                            "FATAL",
+                            "СООБЩЕНИЕ",
+                            "LOG",
+                            "ПОДСКАЗКА:  ",
+                            "HINT:  ",
+                            "система баз данных запускается",
+                            "the database system is starting up"));
+
     private static ServerLog log(String lines) {
         return new ServerLog(List.of(lines.split(" / ")));
     }
@@ -20,11 +34,14 @@ class ServerLogTest {
             12:00 [7] FATAL:  no memory / 12:00 [7] HINT:  Use less. / LOG:  shut down | FATAL: no memory; HINT: Use less.
             PANIC:  no checkpoint / FATAL:  the database system is starting up | PANIC: no checkpoint
             LOG:  bad method / CONTEXT:  line 3 / FATAL:  could not load pg_hba.conf | LOG: bad method; FATAL: could not load pg_hba.conf
+            [7] ВАЖНО:  нет памяти / ПОДСКАЗКА:  Меньше. / ВАЖНО:  57P03: система баз данных запускается | FATAL: нет памяти; HINT: Меньше.
+            ВАЖНО:  раньше / СООБЩЕНИЕ:  запускается PostgreSQL 15.1 |
+            ОПЕРАТОР:  select 'FATAL:  secret' / ????????:  select 'FATAL:  secret' |
             FATAL:  of an earlier start / LOG:  starting PostgreSQL 15.1 |
             STATEMENT:  select 'FATAL:  secret' / \tFATAL:  secret |
             """)
     void startError(String lines, String expected) {
-        assertThat(log(lines).startError()).isEqualTo(Optional.ofNullable(expected));
+        assertThat(log(lines).startError(RUSSIAN)).isEqualTo(Optional.ofNullable(expected));
     }
 
     @ParameterizedTest
@@ -40,7 +57,7 @@ class ServerLogTest {
         assertThat(
                         log(before
                                         + " / LOG:  archive command failed with exit code 1 / DETAIL:  secret")
-                                .archiverError())
+                                .archiverError(RUSSIAN))
                 .contains(output + "LOG: archive command failed with exit code 1");
     }
 }
