@@ -46,6 +46,8 @@ public enum PostgresFeature {
     READ_REPLICATION_SLOT(15),
     /** {@code pg_rewind --config-file}. */
     REWIND_CONFIG_FILE(15),
+    /** pg_rewind also opens the files whose size is 0 on its source, such as sockets. */
+    REWIND_READS_EMPTY_FILES(15),
     /** A database records the version of its default collation. */
     DATABASE_COLLATION_VERSION(15),
     /** The flags of a page image in WAL name its compression method. */

@@ -20,6 +20,7 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         /** The commit that tests whether commits wait for a standby has failed. */
         FAILING_COMMIT,
         REJECTED_LOGIN,
+        REWIND_OBSTACLE,
         LOCK_OF_SESSION,
         LOCK_OF_PREPARED_TRANSACTION,
         REPLAY_CONFLICT,

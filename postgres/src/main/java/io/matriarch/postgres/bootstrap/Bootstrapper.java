@@ -253,8 +253,11 @@ public final class Bootstrapper {
         if (config.postBootstrap().isEmpty()) {
             return;
         }
+        PostgresConfig postgres = installation.get().config();
         Map<String, String> keys =
-                memberFiles.passwords().forCommandLine(installation.get().login());
+                memberFiles
+                        .passwords()
+                        .forCommandLine(Addresses.local(postgres, postgres.superuser()));
         List<String> words = new ArrayList<>(ShellWords.split(config.postBootstrap().get()));
         words.add(ConnInfo.write(keys, installation.get().directory().major()));
         Map<String, String> environment = memberFiles.passwords().environment(keys);

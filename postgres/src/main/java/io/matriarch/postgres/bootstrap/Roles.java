@@ -15,6 +15,7 @@ import java.util.List;
 final class Roles {
     private static final List<String> QUIET =
             List.of(
+                    "SET session_replication_role TO replica",
                     "SET log_statement TO none",
                     "SET log_min_duration_statement TO -1",
                     "SET log_min_error_statement TO log",
@@ -42,7 +43,7 @@ final class Roles {
         }
     }
 
-    /** What this connection does is not to be found in the server's log. */
+    /** Keeps this session's statements out of the server's log, and from firing DDL triggers. */
     static void quiet(Connection connection) throws SQLException {
         for (String statement : QUIET) {
             execute(connection, statement);

@@ -65,6 +65,8 @@ public final class Diagnostics {
     private final MemberLogins memberLogins;
     private final BackgroundCheck<Optional<Fault>> logins;
     private final ArchiverCheck archiverCheck;
+    private final RewindCheck rewindCheck;
+    private final BackgroundCheck<Optional<Fault>> rewind;
     private final ReplicationCheck replicationCheck;
     private final BackgroundCheck<Optional<ReplicationFailure>> replication;
     private final BackgroundCheck<Optional<ArchiverFailure>> archiver;
@@ -101,6 +103,9 @@ public final class Diagnostics {
         this.logins =
                 new BackgroundCheck<>("the logins to other members", Optional.empty(), threads);
         this.archiverCheck = new ArchiverCheck(installation, tracker, dcs, overrides);
+        this.rewindCheck = new RewindCheck(installation, overrides);
+        this.rewind =
+                new BackgroundCheck<>("the requirements of pg_rewind", Optional.empty(), threads);
         this.replicationCheck = new ReplicationCheck(installation, tracker, files);
         this.replication = new BackgroundCheck<>("replication", Optional.empty(), threads);
         this.archiver = new BackgroundCheck<>("the archiver", Optional.empty(), threads);
@@ -191,6 +196,7 @@ public final class Diagnostics {
                 archiver.start(() -> archiverCheck.run(activity)),
                 faults.start(() -> faultCheck.run(state.flatMap(LocalState::status))),
                 shutdown.start(stopper::blocker),
+                rewind.start(() -> rewindCheck.run(activity.isPresent())),
                 discarded.start(() -> discardedWal.refresh(replayed)),
                 disks.start(() -> DiskSpace.of(installation.get().dataPath(), directories)));
     }
@@ -231,6 +237,7 @@ public final class Diagnostics {
                 && all.stream().noneMatch(it -> it.kind() == Fault.Kind.EXPIRED_PASSWORD)) {
             logins.result().ifPresent(all::add);
         }
+        rewind.result().ifPresent(all::add);
         return all;
     }
 }

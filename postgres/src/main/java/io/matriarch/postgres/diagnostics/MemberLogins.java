@@ -118,7 +118,8 @@ final class MemberLogins {
                 }
             } catch (SQLException e) {
                 log.debug("the {} login to {} failed: {}", role, server.name(), SqlErrors.text(e));
-                if (SqlErrors.loginRejected(e)) {
+                if (SqlErrors.loginRejected(e)
+                        || !role.equals(LoginRejection.REPLICATION) && outlastsFailover(e)) {
                     found.add(
                             new LoginRejection(
                                     installation.get().memberName(),
@@ -129,6 +130,14 @@ final class MemberLogins {
             }
         }
         return found;
+    }
+
+    /**
+     * An error such as that of a login trigger or of a missing library. A lack of resources (class
+     * 53) is the other member's own problem, and a trigger can write (class 25) after a promotion.
+     */
+    private static boolean outlastsFailover(SQLException failure) {
+        return SqlErrors.isServerFault(failure) && !failure.getSQLState().matches("(53|25)...");
     }
 
     private List<Member> servers() {

@@ -24,6 +24,7 @@ import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.PromoteRequest;
 import io.matriarch.postgres.server.RuntimeDirectories;
 import io.matriarch.postgres.server.ServerLifecycle;
+import io.matriarch.postgres.server.SetAsideFiles;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.slots.SlotCopies;
 import io.matriarch.spi.ErrorText;
@@ -104,6 +105,7 @@ public final class Starter {
                 // Whom it waits for when it leads again is decided then.
                 overrides.awaited().ifPresent(names -> overrides.await(StandbyNames.OFF));
             }
+            new SetAsideFiles(installation.get()).restore();
             // A rewind has taken it away.
             memberFiles.agreement().restore();
             memberFiles.termFile().restore();

@@ -7,12 +7,14 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Optional;
 
 /** Asks the leader's server what a divergence check and a rewind need to know. */
 public final class LeaderProbe {
@@ -42,14 +44,14 @@ public final class LeaderProbe {
     /**
      * pg_rewind cannot use a replication connection, so it needs a connection slot on the leader.
      * If the rewind role gets none, the superuser may get a reserved one. It also stands in for a
-     * role that has lost its privileges.
+     * role that has lost its privileges, or that the leader rejects.
      */
     Readiness readiness() throws SQLException {
         Credentials rewind = Addresses.rewind(config);
         try {
             return readiness(rewind);
         } catch (SQLException refusal) {
-            if (!(Sql.tooManyConnections(refusal) || RewindPrivileges.areMissing(refusal))
+            if (!(SqlErrors.loginRejected(refusal) || SqlErrors.isServerFault(refusal))
                     || rewind.equals(config.superuser())) {
                 throw refusal;
             }
@@ -77,6 +79,13 @@ public final class LeaderProbe {
                             && Integer.parseUnsignedInt(file.substring(0, TIMELINE_DIGITS), 16)
                                     == row.getInt(1),
                     login);
+        }
+    }
+
+    /** See {@link SourceFiles#firstError}. */
+    Optional<String> unreadableFile(Credentials login) throws SQLException {
+        try (Connection connection = Sql.regularMonitor(Addresses.remote(config, connUrl, login))) {
+            return SourceFiles.firstError(connection);
         }
     }
 

@@ -15,6 +15,7 @@ import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.LoginTriggers;
 import io.matriarch.postgres.sql.SessionSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -73,16 +74,20 @@ final class PgRewind {
                         .forCommandLine(
                                 Addresses.remote(config, leader.connUrl().orElseThrow(), login));
         keys.put("target_session_attrs", "read-write");
-        keys.put("options", SessionSettings.forVersion(installation.get().directory().major()));
+        int major = installation.get().directory().major();
+        String triggers = login.equals(config.superuser()) ? LoginTriggers.offOption(major) : "";
+        keys.put("options", SessionSettings.forVersion(major) + triggers);
         Map<String, String> environment = new HashMap<>(tracker.staleOwner());
         environment.putAll(memberFiles.passwords().environment(keys));
         environment.putAll(halfRewound.environment());
         environment.put("LANG", "C");
         environment.put("LC_ALL", "C");
+        environment.put("PGCLIENTENCODING", "SQL_ASCII"); // File names must not be converted.
         Optional<String> restoreCommand = settings.known("restore_command");
         boolean fetches = restoreCommand.isPresent() && fetchesItself();
         List<String> words = words(config, keys, fetches);
         log.info("running pg_rewind from {}", leader.name());
+
         try (UserFiles userFiles =
                 new UserFiles(installation.get(), settings.known("log_directory"))) {
             userFiles.prepare();

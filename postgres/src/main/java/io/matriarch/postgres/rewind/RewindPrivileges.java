@@ -40,9 +40,4 @@ public final class RewindPrivileges {
                     INSUFFICIENT_PRIVILEGE);
         }
     }
-
-    /** Whether {@link #require} has failed, or the role may not connect to the database. */
-    static boolean areMissing(SQLException failure) {
-        return INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState());
-    }
 }

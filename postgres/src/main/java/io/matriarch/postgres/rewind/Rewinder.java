@@ -18,6 +18,7 @@ import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +41,16 @@ public final class Rewinder {
 
     private static final String NOT_REQUIRED = "no rewind required";
 
-    /** libpq's own text, which the source's lc_messages does not translate. */
+    /**
+     * libpq's own text. Before version 14, a rejection begins with its severity, in any language.
+     */
     private static final Pattern NOT_CONNECTED =
             Pattern.compile(
                     "(?m)^pg_rewind: (error|fatal): (connection to server|could not connect to server"
-                            + "|FATAL: )");
+                            + "|[^ :]+:  )");
+
+    private static final Pattern ERROR = Pattern.compile("(?m)^pg_rewind: (error|fatal): ");
+    private static final int MAX_ERROR_LENGTH = 600;
 
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
@@ -101,11 +108,18 @@ public final class Rewinder {
             readyWal.archive(cancellation);
         }
         try {
-            LeaderProbe.Readiness readiness =
-                    new LeaderProbe(installation.get().config(), leader).readiness();
+            LeaderProbe probe = new LeaderProbe(installation.get().config(), leader);
+            LeaderProbe.Readiness readiness = probe.readiness();
             // Before its checkpoint a new primary's control file still shows the old timeline.
             if (!readiness.writable() || !readiness.checkpointed()) {
                 return postponed("Waiting for checkpoint on " + leader.name() + " before rewind");
+            }
+            Optional<String> unreadable = probe.unreadableFile(readiness.login());
+            if (unreadable.isPresent()) {
+                return failure(
+                        leader,
+                        "%s; on %s, move that file out of the data directory, or let PostgreSQL read it"
+                                .formatted(unreadable.get(), leader.name()));
             }
             diverged.keep(leader, cancellation);
             if (cancellation.cancelled()) {
@@ -133,8 +147,10 @@ public final class Rewinder {
             }
             // A failed rewind may lead to the removal of the data directory.
             return NOT_CONNECTED.matcher(result.output()).find()
-                    ? postponed("pg_rewind could not connect to " + leader.name() + "; retrying")
-                    : failure(leader, result.lastLine());
+                    ? postponed(
+                            "pg_rewind could not connect to %s; retrying: %s"
+                                    .formatted(leader.name(), error(result)))
+                    : failure(leader, error(result) + damage());
         } catch (HalfRewound.Unmarked e) {
             log.error("{}", e.getMessage());
             return new ActionResult.NotYet(e.getMessage());
@@ -216,6 +232,22 @@ public final class Rewinder {
                                 + ": pg_rewind did not find where the timelines diverged;"
                                 + " reinitialize this member")
                 : new ActionResult.Succeeded();
+    }
+
+    /** The first error has the cause, such as the name of a missing WAL segment. */
+    private static String error(Commands.Result result) {
+        Matcher first = ERROR.matcher(result.output());
+        String text =
+                first.find()
+                        ? SqlErrors.oneLine(result.output().substring(first.start()))
+                        : result.lastLine();
+        return text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
+    }
+
+    private String damage() throws IOException {
+        return halfRewound.present() && !privateTimeline.isMarked()
+                ? "; pg_rewind has already changed files, so reinitialize this member"
+                : "";
     }
 
     private static ActionResult postponed(String reason) {

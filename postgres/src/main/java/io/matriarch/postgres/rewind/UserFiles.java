@@ -3,39 +3,41 @@ package io.matriarch.postgres.rewind;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
+import io.matriarch.postgres.server.SetAsideFiles;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Protects the user's own files in the data directory while pg_rewind runs. It overwrites every
- * file that the source has too, and fails at one that is read-only, such as a private key. It also
- * deletes the server's log, which explains the failover.
+ * file that the source has too, and fails at one that is read-only, such as a private key. It fails
+ * at a symbolic link too, or deletes it. It also deletes the server's log, which explains the
+ * failover.
  */
 final class UserFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UserFiles.class);
 
-    /** These can have millions of files, and only PostgreSQL's. */
-    private static final Pattern OF_POSTGRES =
-            Pattern.compile("base|global|pg_(wal|tblspc|xact|multixact|subtrans|commit_ts)");
+    /** Enough for a certificate, a configuration file or a script. */
+    private static final long MAX_COPY_BYTES = 1 << 20;
 
     private final ServerFiles files;
     private final Path data;
     private final Optional<Path> log;
     private final Path keptLog;
+    private final SetAsideFiles setAside;
     private final Map<Path, Set<PosixFilePermission>> readOnly = new HashMap<>();
 
     /**
@@ -43,16 +45,19 @@ final class UserFiles implements AutoCloseable {
      */
     UserFiles(Installation installation, Optional<String> logDirectory) {
         files = installation.files();
+        setAside = new SetAsideFiles(installation);
         data = installation.directory().realPath();
         log =
                 logDirectory
                         .map(name -> data.resolve(name).normalize())
-                        .filter(it -> it.startsWith(data) && !it.equals(data) && !isOfPostgres(it));
+                        .filter(it -> it.startsWith(data) && !it.equals(data))
+                        .filter(it -> !UserFile.isOfPostgres(data, it));
         keptLog = data.resolveSibling(data.getFileName() + ".log-during-rewind");
     }
 
     /** Call {@link #close} also if this fails. */
     void prepare() throws IOException {
+        setAside.restore();
         if (log.filter(it -> Files.isDirectory(it, LinkOption.NOFOLLOW_LINKS)).isPresent()) {
             try {
                 moveLogOut();
@@ -62,15 +67,47 @@ final class UserFiles implements AutoCloseable {
                         ErrorText.of(e));
             }
         }
-        for (Path entry : new DataDirectory(data).entries()) {
-            if (!isOfPostgres(entry)) {
-                makeWritable(entry);
+        List<UserFile> all = UserFile.walk(data, UserFile.roots(data), Integer.MAX_VALUE);
+        Optional<String> obstacle = UserFile.protectedDirectory(data, all);
+        if (obstacle.isPresent()) {
+            throw new IOException(obstacle.get());
+        }
+        for (UserFile file : all) {
+            if (file.attributes().isSymbolicLink() || file.isProtected()) {
+                replaceByCopy(file.path());
+            } else if (file.own()) {
+                makeWritable(file);
             }
         }
     }
 
-    private boolean isOfPostgres(Path path) {
-        return OF_POSTGRES.matcher(data.relativize(path).getName(0).toString()).matches();
+    /**
+     * pg_rewind itself may need the content, for example of a certificate. A link to a directory
+     * other than the log stays, because pg_rewind would copy all that the source has behind the
+     * same link.
+     */
+    private void replaceByCopy(Path path) {
+        try {
+            if (!Files.isDirectory(path)) {
+                boolean copies =
+                        Files.isRegularFile(path)
+                                && Files.isReadable(path)
+                                && Files.size(path) <= MAX_COPY_BYTES;
+                Optional<String> content = copies ? ServerFiles.read(path) : Optional.empty();
+                String mode = Files.isExecutable(path) ? "rwx------" : "rw-------";
+                setAside.add(path);
+                if (content.isPresent()) {
+                    files.writePrivate(path, content.get());
+                    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+                }
+            } else if (Files.isSymbolicLink(path) && log.equals(Optional.of(path))) {
+                setAside.add(path);
+                files.createDirectory(path);
+            }
+        } catch (IOException e) {
+            // The rewind can still succeed if the source has no such file.
+            LOG.warn("could not protect \"{}\" from pg_rewind: {}", path, ErrorText.of(e));
+        }
     }
 
     /**
@@ -86,27 +123,18 @@ final class UserFiles implements AutoCloseable {
         files.createDirectory(directory); // restore_command may write there.
     }
 
-    private void makeWritable(Path path) throws IOException {
-        PosixFileAttributes attributes =
-                Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        if (attributes.isSymbolicLink() || !attributes.owner().equals(Files.getOwner(data))) {
-            return;
-        }
-        Set<PosixFilePermission> writable = new HashSet<>(attributes.permissions());
+    private void makeWritable(UserFile file) throws IOException {
+        Set<PosixFilePermission> writable = new HashSet<>(file.attributes().permissions());
         if (writable.add(PosixFilePermission.OWNER_WRITE)) {
-            Files.setPosixFilePermissions(path, writable);
-            readOnly.put(path, attributes.permissions());
-        }
-        if (attributes.isDirectory()) {
-            for (Path entry : new DataDirectory(path).entries()) {
-                makeWritable(entry);
-            }
+            Files.setPosixFilePermissions(file.path(), writable);
+            readOnly.put(file.path(), file.attributes().permissions());
         }
     }
 
     /** A failure here must not look like a failed rewind, after which the data can be deleted. */
     @Override
     public void close() {
+        setAside.restore();
         try {
             for (Map.Entry<Path, Set<PosixFilePermission>> file : readOnly.entrySet()) {
                 if (Files.exists(file.getKey())) {

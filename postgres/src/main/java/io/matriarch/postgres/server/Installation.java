@@ -6,7 +6,6 @@ import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.LoginTriggers;
-import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,9 +57,9 @@ public record Installation(
      * The libpq keys with which the daemon connects to the running server, without login triggers.
      */
     public Map<String, String> login() {
-        return Sql.withSettings(
-                Addresses.local(config, config.superuser()),
-                LoginTriggers.off(directory().major()));
+        Map<String, String> keys = Addresses.local(config, config.superuser());
+        keys.put("options", LoginTriggers.offOption(directory().major()));
+        return keys;
     }
 
     /** The path of a PostgreSQL program. */

@@ -34,6 +34,7 @@ public final class SessionSettings {
                     "lock_timeout=0",
                     "idle_in_transaction_session_timeout=0",
                     "exit_on_error=off",
+                    "local_preload_libraries=",
                     "standard_conforming_strings=on",
                     "client_min_messages=warning",
                     // With low cost limits, these would slow down every query.

@@ -8,7 +8,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,8 +29,7 @@ public final class Sql {
 
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final Duration LONG_LOGIN = Duration.ofSeconds(15);
-    private static final String LOGIN_TIMEOUT = "login_timeout";
-    private static final String SETTINGS = "session_settings";
+    private static final String CONNECT_TIMEOUT = "connect_timeout";
     private static final String HEARTBEAT = "Patroni heartbeat";
     private static final Set<String> CONNECTION_CLASSES = Set.of("08", "57");
     private static final String CANNOT_CONNECT_NOW = "57P03";
@@ -41,23 +39,14 @@ public final class Sql {
     private Sql() {}
 
     /**
-     * Returns the keys with a login timeout of 15 s, for background work that is repeated until it
-     * succeeds. On a host that is short of CPU time, a login can take more than the usual 3 s. The
-     * driver goes on with a login that has timed out, so another one would only add to the load.
+     * Returns the keys with libpq's {@code connect_timeout} at 15 s, for background work that is
+     * repeated until it succeeds. On a host that is short of CPU time, a login can take more than
+     * the usual 3 s. The driver goes on with a login that has timed out, so another one would only
+     * add to the load.
      */
     public static Map<String, String> withLongLoginTimeout(Map<String, String> keys) {
         Map<String, String> all = new HashMap<>(keys);
-        all.put(LOGIN_TIMEOUT, Long.toString(LONG_LOGIN.toSeconds()));
-        return all;
-    }
-
-    /**
-     * Returns the keys with settings of the form {@code name=value} that apply from the login on.
-     */
-    public static Map<String, String> withSettings(
-            Map<String, String> keys, List<String> settings) {
-        Map<String, String> all = new LinkedHashMap<>(keys);
-        settings.forEach(setting -> all.merge(SETTINGS, " -c " + setting, String::concat));
+        all.put(CONNECT_TIMEOUT, Long.toString(LONG_LOGIN.toSeconds()));
         return all;
     }
 
@@ -113,7 +102,8 @@ public final class Sql {
             Properties properties, Map<String, String> keys, String first, List<String> more) {
         List<String> settings = Stream.concat(Stream.of(first), more.stream()).toList();
         PGProperty.OPTIONS.set(
-                properties, SessionSettings.options(settings) + keys.getOrDefault(SETTINGS, ""));
+                properties,
+                SessionSettings.options(settings) + " " + keys.getOrDefault("options", ""));
     }
 
     /**
@@ -147,7 +137,7 @@ public final class Sql {
 
     private static Connection session(Map<String, String> keys, Properties properties)
             throws SQLException {
-        Connection connection = connect(keys, properties);
+        Connection connection = logIn(keys, properties);
         try {
             // An unhurried connection must not wait for ever before its first statement either.
             int timeout = connection.getNetworkTimeout();
@@ -158,6 +148,30 @@ public final class Sql {
         } catch (SQLException e) {
             connection.abort(Runnable::run);
             throw e;
+        }
+    }
+
+    /**
+     * Tries again without login triggers if one has failed. The first attempt can turn them off
+     * only if the caller knows the server's version, and that the role is a superuser.
+     */
+    private static Connection logIn(Map<String, String> keys, Properties properties)
+            throws SQLException {
+        try {
+            return connect(keys, properties);
+        } catch (SQLException refusal) {
+            if (!SqlErrors.hasContext(refusal)) {
+                throw refusal;
+            }
+            PGProperty.OPTIONS.set(
+                    properties,
+                    PGProperty.OPTIONS.getOrDefault(properties) + " -c " + LoginTriggers.OFF);
+            try {
+                return connect(keys, properties);
+            } catch (SQLException e) {
+                refusal.addSuppressed(e);
+                throw refusal;
+            }
         }
     }
 
@@ -301,7 +315,7 @@ public final class Sql {
         PGProperty.PREFER_QUERY_MODE.set(properties, "simple");
         PGProperty.CONNECT_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
         PGProperty.LOGIN_TIMEOUT.set(
-                properties, keys.getOrDefault(LOGIN_TIMEOUT, Long.toString(CONNECT.toSeconds())));
+                properties, keys.getOrDefault(CONNECT_TIMEOUT, Long.toString(CONNECT.toSeconds())));
         PGProperty.TCP_KEEP_ALIVE.set(properties, true);
         return properties;
     }

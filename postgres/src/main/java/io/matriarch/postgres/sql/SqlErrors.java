@@ -80,6 +80,11 @@ public final class SqlErrors {
         return serverMessage(failure).isPresent();
     }
 
+    /** Whether the error has a CONTEXT line, as one that a function has raised. */
+    static boolean hasContext(SQLException failure) {
+        return serverMessage(failure).map(ServerErrorMessage::getWhere).isPresent();
+    }
+
     private static Optional<ServerErrorMessage> serverMessage(SQLException failure) {
         return failure instanceof PSQLException error
                 ? Optional.ofNullable(error.getServerErrorMessage())

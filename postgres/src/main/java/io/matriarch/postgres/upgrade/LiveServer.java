@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The member's running server, as the check reads it. */
 record LiveServer(Supplier<Installation> installation) {
@@ -37,10 +36,10 @@ record LiveServer(Supplier<Installation> installation) {
         }
     }
 
-    /** For a command line, and so without the passwords. */
+    /** For a command line, and so without the passwords. The options are in the environment. */
     String connectionString(String database, int clientMajor) {
         Map<String, String> keys = address(database);
-        keys.keySet().removeAll(Set.of("password", "sslpassword"));
+        keys.keySet().removeAll(Set.of("password", "sslpassword", "options"));
         return ConnInfo.write(keys, clientMajor);
     }
 
@@ -56,8 +55,6 @@ record LiveServer(Supplier<Installation> installation) {
     static String clientOptions(int major) {
         return SessionSettings.forVersion(major)
                 + " -c synchronous_commit=off -c lock_timeout=5min"
-                + LoginTriggers.off(major).stream()
-                        .map(" -c "::concat)
-                        .collect(Collectors.joining());
+                + LoginTriggers.offOption(major);
     }
 }

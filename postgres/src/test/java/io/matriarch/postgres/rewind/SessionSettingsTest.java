@@ -9,6 +9,7 @@ import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -42,6 +43,12 @@ class SessionSettingsTest {
                     "client_encoding = SJIS",
                     "bytea_output = escape",
                     "standard_conforming_strings = off",
+                    "local_preload_libraries = absent",
+                    "quote_all_identifiers = on",
+                    "IntervalStyle = iso_8601",
+                    "array_nulls = off",
+                    "transform_null_equals = on",
+                    "extra_float_digits = -15",
                     "exit_on_error = on");
 
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
@@ -83,9 +90,29 @@ class SessionSettingsTest {
                         .isEqualTo("postgres");
             }
             diverge(a, b);
+            // The role's client_encoding has no such letter.
+            execute(b, "COPY (SELECT) TO '" + b.data() + "/größe'");
             a.mustRun(new PostgresAction.Rewind(b.member(Role.PRIMARY)));
+            execute(b, "COPY (SELECT WHERE false) TO PROGRAM 'rm größe ../../a/data/größe'");
             Servers.follow(a, b);
             awaitStreaming(a);
+        }
+    }
+
+    @Test
+    void aDdlTriggerDoesNotStopTheGrants() throws Exception {
+        try (Node a = Servers.node(base, "a")) {
+            Path script =
+                    Files.writeString(
+                            base.resolve("freeze.sql"),
+                            """
+    CREATE FUNCTION no_ddl() RETURNS event_trigger LANGUAGE plpgsql
+      AS $$BEGIN RAISE 'the schema is frozen'; END$$;
+    CREATE EVENT TRIGGER no_ddl ON ddl_command_start EXECUTE FUNCTION no_ddl()
+    """);
+            a.postBootstrap =
+                    Optional.of(Node.binaries() + "/psql -v ON_ERROR_STOP=1 -f " + script);
+            a.mustRun(new PostgresAction.Bootstrap());
         }
     }
 
@@ -110,7 +137,11 @@ class SessionSettingsTest {
             statement.execute("CREATE ROLE unprivileged ROLE rewinder");
             for (String setting : settings) {
                 for (String target :
-                        List.of("DATABASE postgres", "ROLE postgres", "ROLE rewinder")) {
+                        List.of(
+                                "DATABASE postgres",
+                                "ROLE postgres",
+                                "ROLE rewinder",
+                                "ROLE replicator")) {
                     statement.execute("ALTER " + target + " SET " + setting);
                 }
             }

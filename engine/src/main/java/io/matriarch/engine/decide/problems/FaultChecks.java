@@ -37,6 +37,7 @@ final class FaultChecks {
             case FAILING_QUERY, FAILING_COMMIT ->
                     throw new IllegalArgumentException(fault.kind() + " is only evidence");
             case REJECTED_LOGIN -> rejectedLogin();
+            case REWIND_OBSTACLE -> rewindObstacle();
             case LOCK_OF_SESSION ->
                     withFix(
                             blocked("an idle"),
@@ -116,6 +117,16 @@ final class FaultChecks {
                                 .formatted(name))
                 .withRemedy(
                         "run the GRANT that the error names, if any; otherwise correct the pg_hba rules of that member, or postgresql.authentication on %s; open connections keep working, so do not switch over or restart before that"
+                                .formatted(name));
+    }
+
+    private Finding rewindObstacle() {
+        return Finding.of(
+                        ProblemCode.REWIND_WOULD_FAIL,
+                        "pg_rewind would fail on or from %s, so a former primary may not rejoin after a failover"
+                                .formatted(name))
+                .withRemedy(
+                        "on %s, take the step in parentheses after each error; the check is repeated every minute"
                                 .formatted(name));
     }
 

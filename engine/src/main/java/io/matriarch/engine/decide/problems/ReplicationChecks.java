@@ -8,6 +8,7 @@ import static io.matriarch.engine.model.ProblemCode.REPLICA_LAGGING;
 import static io.matriarch.engine.model.ProblemCode.WAL_GONE;
 
 import io.matriarch.engine.decide.rules.ElectionReports;
+import io.matriarch.engine.decide.rules.Rewinds;
 import io.matriarch.engine.decide.state.ConfirmedWal;
 import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.decide.state.Situation;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
 final class ReplicationChecks {
     /** Less lag than this is routine, even if {@code maximum_lag_on_failover} is lower. */
     static final long ROUTINE_LAG = 64L << 20;
+
+    private static final String RETRY_REWIND =
+            "fix the cause of this error (missing WAL needs a restore_command), and the rewind is repeated within a minute; otherwise ";
 
     private final Situation s;
     private final String name;
@@ -87,18 +91,18 @@ final class ReplicationChecks {
                 || error.isEmpty() && !rewindFailed && !ElectionReports.of(s).diverged()) {
             return Optional.empty();
         }
+        boolean retrying = rewindFailed || Rewinds.isNeeded(s) && Rewinds.isPossible(s);
+        Optional<String> rewindError =
+                s.memory().actions().failing().filter(any -> retrying).map(it -> it.reason());
         String evidence =
-                s.memory()
-                        .actions()
-                        .failing()
-                        .filter(any -> rewindFailed)
-                        .map(failing -> failing.reason())
+                rewindError
                         .or(() -> error)
                         .orElse("it has WAL that is not in the leader's timeline history");
         String options =
                 s.me().usePgRewind()
                         ? "reinitialize it"
                         : "set postgresql.use_pg_rewind to true, or reinitialize it";
+        String retry = rewindError.isPresent() && s.me().usePgRewind() ? RETRY_REWIND : "";
         String source = s.named() ? "the primary cluster" : "the leader";
         Finding finding =
                 Finding.of(
@@ -108,7 +112,7 @@ final class ReplicationChecks {
                         .withEvidence(evidence);
         String remedy =
                 "%s; that discards the commits that only %s has, so copy its data directory first if you need them"
-                        .formatted(options, name);
+                        .formatted(retry + options, name);
         if (s.me().copiesWithoutLeader() && !s.named()) {
             return Optional.of(
                     finding.withRemedy(

@@ -6,9 +6,11 @@ import static io.matriarch.engine.decide.problems.Incident.onReplica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.decide.rules.Situations;
+import io.matriarch.engine.decide.state.ActionMemory.Failing;
 import io.matriarch.engine.decide.state.ConfirmedWal;
 import io.matriarch.engine.decide.state.GraceMemory;
 import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.RewindMemory;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
@@ -46,6 +48,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each row stages an incident, and names the problems, the evidence and the remedy. */
 class ProblemChecksTest {
+
+    private static final Memory FAILED_REWIND =
+            Memory.START
+                    .withRewind(new RewindMemory(RewindMemory.Divergence.REWIND_FAILED, "b@2", 0))
+                    .withActions(
+                            it ->
+                                    it.withFailing(
+                                            Optional.of(
+                                                    new Failing(
+                                                            "rewind", "Permission denied", 1))));
+
     private static final Duration A_WHILE = Duration.ofSeconds(30);
     private static final long MB = 1 << 20;
 
@@ -522,6 +535,13 @@ class ProblemChecksTest {
                         "forked off",
                         "set postgresql.use_pg_rewind to true"),
                 new Row(
+                        onReplica()
+                                .where(it -> it.remembering(FAILED_REWIND))
+                                .replication(Cause.DIVERGED, "forked off"),
+                        "warning diverged",
+                        "Permission denied",
+                        "the rewind is repeated"),
+                new Row(
                         onReplica().replication(Cause.AUTHENTICATION, "no pg_hba.conf entry"),
                         "warning authentication_failed",
                         "no pg_hba.conf entry",
@@ -614,6 +634,7 @@ class ProblemChecksTest {
                         Fault.Kind.UNUSABLE_CERTIFICATE,
                         "warning certificate_unusable",
                         "its own key"),
+                fault(Fault.Kind.REWIND_OBSTACLE, "warning rewind_would_fail", "in parentheses"),
                 fault(Fault.Kind.BROKEN_LOGIN, "critical logins_failing", "RemoveIPC"),
                 fault(Fault.Kind.REJECTED_LOGIN, "warning member_login_rejected", "pg_hba"),
                 defect(onReplica(), true, "warning locale_missing", "install that locale"),
