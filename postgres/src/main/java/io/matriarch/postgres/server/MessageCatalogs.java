@@ -61,11 +61,13 @@ public final class MessageCatalogs {
     }
 
     private void readAll(Path directory, Map<String, String> originals) {
+        // Each language has the same 6,000 English texts, so each is examined only once.
+        Map<String, Boolean> needed = new HashMap<>();
         try {
             for (Path language : new DataDirectory(directory).entries()) {
                 Path file = language.resolve("LC_MESSAGES/postgres-" + major + ".mo");
                 if (Files.isRegularFile(file)) {
-                    read(ByteBuffer.wrap(Files.readAllBytes(file)), originals);
+                    read(ByteBuffer.wrap(Files.readAllBytes(file)), needed, originals);
                 }
             }
         } catch (IOException | IndexOutOfBoundsException e) {
@@ -79,14 +81,16 @@ public final class MessageCatalogs {
     /**
      * A file of GNU gettext has two parallel tables, with the length and the offset of each text.
      */
-    private static void read(ByteBuffer file, Map<String, String> originals) {
+    private static void read(
+            ByteBuffer file, Map<String, Boolean> needed, Map<String, String> originals) {
         file.order(file.getInt(0) == MAGIC ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
         int count = file.getInt(8);
         int englishTable = file.getInt(12);
         int translatedTable = file.getInt(16);
         for (int i = 0; i < count; i++) {
             String english = text(file, englishTable + 8 * i);
-            if (Translations.isLabel(english) || ServerLog.looksFor(english)) {
+            if (needed.computeIfAbsent(
+                    english, it -> Translations.isLabel(it) || ServerLog.looksFor(it))) {
                 originals.put(text(file, translatedTable + 8 * i), english);
             }
         }
