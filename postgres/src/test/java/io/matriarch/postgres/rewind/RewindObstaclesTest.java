@@ -152,7 +152,7 @@ class RewindObstaclesTest {
     @Test
     void parametersAndMissingWal() throws Exception {
         setFullPageWrites("off");
-        failsHarmlessly("full_page_writes must be enabled");
+        failsHarmlessly("full_page_writes", "must be enabled");
         String reported = obstacles(source);
         setFullPageWrites("on");
 
