@@ -85,7 +85,7 @@ final class Explainer implements Insight {
     public CompletionStage<Rehearsal> rehearse(FailoverRequest request) {
         CompletableFuture<Situation> surveyed = new CompletableFuture<>();
         scheduler.execute(() -> survey(surveyed));
-        return surveyed.thenApplyAsync(s -> Rehearsals.of(s, request));
+        return surveyed.thenApplyAsync(s -> Rehearsals.of(s, request, problems.problems()));
     }
 
     @Override

@@ -10,6 +10,8 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation.Prospect;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HostDefect;
+import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.Settings;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * What would come of a request if it stood in the store now. The leader's own rule judges, and the
@@ -41,7 +44,7 @@ public final class Rehearsals {
      * @param request unscheduled
      * @throws IllegalStateException one sentence, if the store does not answer
      */
-    public static Rehearsal of(Situation here, FailoverRequest request) {
+    public static Rehearsal of(Situation here, FailoverRequest request, List<Problem> ownProblems) {
         if (here.view().isEmpty()) {
             throw new IllegalStateException(
                     here.me().name()
@@ -52,11 +55,24 @@ public final class Rehearsals {
                 rehearsals.cluster.leader().isPresent()
                         ? rehearsals.byLeader(rehearsals.cluster.leader().get())
                         : rehearsals.withoutLeader();
-        return result.withWarnings(
+        Stream<String> defects =
                 result.successors().stream()
                         .map(here.cluster().members()::get)
-                        .flatMap(member -> HostDefect.warning(member).stream())
-                        .toList());
+                        .flatMap(member -> HostDefect.warning(member).stream());
+        return result.withWarnings(
+                Stream.concat(defects, rewindObstacles(here, ownProblems)).toList());
+    }
+
+    /** Any member can be the source or the target of the next rewind. */
+    private static Stream<String> rewindObstacles(Situation here, List<Problem> ownProblems) {
+        Stream<Problem> others =
+                here.peers().values().stream()
+                        .flatMap(answer -> answer.status().stream())
+                        .flatMap(status -> status.problems().stream());
+        return Stream.concat(ownProblems.stream(), others)
+                .filter(problem -> problem.is(ProblemCode.REWIND_WOULD_FAIL))
+                .map(problem -> problem.summary() + ": " + problem.evidence())
+                .sorted();
     }
 
     private Rehearsal byLeader(String leader) {

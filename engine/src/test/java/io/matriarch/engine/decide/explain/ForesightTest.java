@@ -257,7 +257,8 @@ class ForesightTest {
     private static Rehearsal rehearse(Situations situations, String from, String to) {
         return Rehearsals.of(
                 situations.now(),
-                FailoverRequest.of(Optional.ofNullable(from), Optional.ofNullable(to)));
+                FailoverRequest.of(Optional.ofNullable(from), Optional.ofNullable(to)),
+                List.of());
     }
 
     @Test

@@ -117,7 +117,7 @@ class SiteOutlookTest {
 
     private static String dryRun(Situations situations, String site) {
         Situation s = situations.switchoverToSite(Optional.of("a"), site).now();
-        return Rehearsals.of(s, s.cluster().failover().orElseThrow()).sentence();
+        return Rehearsals.of(s, s.cluster().failover().orElseThrow(), List.of()).sentence();
     }
 
     @Test

@@ -7,12 +7,15 @@ import io.matriarch.engine.decide.election.Election;
 import io.matriarch.engine.decide.election.Verdict;
 import io.matriarch.engine.decide.explain.Rehearsals;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HostDefect;
+import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.rest.SwitchoverChecks;
 import io.matriarch.engine.rest.SwitchoverRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -110,7 +113,7 @@ class DefectRulesTest {
                         Optional.empty(),
                         Optional.empty());
 
-        Rehearsal dryRun = Rehearsals.of(s, request.toStore(Optional.empty()));
+        Rehearsal dryRun = Rehearsals.of(s, request.toStore(Optional.empty()), List.of());
 
         assertThat(dryRun.sentence()).contains(text);
         assertThat(dryRun.possible()).isEqualTo(possible);
@@ -119,5 +122,29 @@ class DefectRulesTest {
                                 .refusal(Map.of("b", s.peers().get("b").status()))
                                 .isEmpty())
                 .isEqualTo(possible);
+    }
+
+    @Test
+    void theDryRunNamesWhatWouldStopARewind() {
+        Situation s = leader().peer("b", false, 1000, Map.of()).silentPeer("c").now();
+        Problem problem =
+                new Problem(
+                        "rewind_would_fail",
+                        Problem.Severity.WARNING,
+                        Optional.of("a"),
+                        s.wall(),
+                        "pg_rewind would fail",
+                        "permission denied",
+                        "",
+                        Optional.empty());
+
+        Rehearsal dryRun =
+                Rehearsals.of(
+                        s,
+                        FailoverRequest.of(Optional.of("a"), Optional.of("b")),
+                        List.of(problem));
+
+        assertThat(dryRun.possible()).isTrue();
+        assertThat(dryRun.sentence()).endsWith("Warning: pg_rewind would fail: permission denied");
     }
 }
