@@ -38,7 +38,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             Event Failsafe Foresight HaLoop HaState Handovers LeaderMemory
                             LeaderStatus LeaseContext LeaseEffect LeaseEvent LeaseMachine
                             LeaseMemory LeaseState LeaseStatus Maintenance Memory Order PeerAnswer
-                            ProblemFacts ProblemTracker Problems Rehearsals RequestMemory
+                            PlannedChanges ProblemFacts ProblemTracker Problems Rehearsals RequestMemory
                             RunningAction Safety ServerAnswer Situation SlotRules StandbyCluster
                             Step SyncCandidates TermMemory Upkeep
                             """),

@@ -60,6 +60,12 @@ public final class TestCluster implements AfterEachCallback {
         return start(Plans.withDcs(plan, plugin.section()));
     }
 
+    /** Starts a cluster as {@code generate cluster} writes it. Its REST API needs TLS. */
+    public Node startGenerated() throws Exception {
+        prepare(Lab.prepareWithTls(LabPlan.Product.MATRIARCH, Product.home()));
+        return startMembers();
+    }
+
     /** Starts the members of a prepared cluster, and returns the primary once it is healthy. */
     public Node startMembers() throws Exception {
         nodes.get(0).start();
@@ -74,7 +80,11 @@ public final class TestCluster implements AfterEachCallback {
 
     /** Starts the DCS and writes the configuration files, but starts no member. */
     public void prepare(LabPlan plan) throws LabException, IOException {
-        lab = Product.lab(plan);
+        prepare(Product.lab(plan));
+    }
+
+    private void prepare(Lab prepared) throws LabException, IOException {
+        lab = prepared;
         lab.startStoreOnly();
         nodes = lab.members().stream().map(member -> new Node(lab, member, home)).toList();
         for (Node node : nodes) {

@@ -34,6 +34,19 @@ public enum MemberState {
         return this == STARTING || this == STARTING_AFTER_CUSTOM_BOOTSTRAP;
     }
 
+    /** The daemon stops PostgreSQL, or has stopped it. */
+    public boolean isStopOrRestart() {
+        return this == STOPPING || this == STOPPED || this == RESTARTING;
+    }
+
+    /** PostgreSQL has crashed, or could not be started or stopped. */
+    public boolean isFailure() {
+        return this == CRASHED
+                || this == START_FAILED
+                || this == RESTART_FAILED
+                || this == STOP_FAILED;
+    }
+
     public static Optional<MemberState> parse(String text) {
         for (MemberState state : values()) {
             if (state.text.equals(text)) {

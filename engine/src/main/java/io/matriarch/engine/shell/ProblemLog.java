@@ -1,5 +1,6 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.decide.problems.PlannedChanges;
 import io.matriarch.engine.decide.problems.Problems;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Problem;
@@ -7,11 +8,15 @@ import io.matriarch.engine.model.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs one line when a problem begins, and one when it ends. */
+/**
+ * Logs when a problem begins and when it ends. A problem that a planned change explains becomes a
+ * warning only if the change fails or takes too long.
+ */
 final class ProblemLog {
     private static final Logger LOG = LoggerFactory.getLogger(ProblemLog.class);
 
@@ -26,10 +31,14 @@ final class ProblemLog {
                     ProblemCode.POSTGRES_DOWN);
 
     private OptionalLong quietUntil = OptionalLong.empty();
-    private List<Problem> logged = List.of();
+    private PlannedChanges planned = PlannedChanges.NONE;
+    private List<Entry> logged = List.of();
+
+    private record Entry(Problem problem, long loggedAt, boolean warned) {}
 
     /** A first start begins without data, and ends when the cluster looks healthy. */
     synchronized void observe(Situation s) {
+        planned = planned.next(s);
         if (quietUntil.isEmpty()) {
             quietUntil =
                     OptionalLong.of(
@@ -42,7 +51,7 @@ final class ProblemLog {
     /**
      * What is normal at a first start is logged only if it outlasts {@link #STARTUP}.
      *
-     * @return the problems that the log now shows as open
+     * @return the open problems that the log has warned of
      */
     synchronized List<Problem> update(List<Problem> problems, long now, Instant wall) {
         boolean quiet = now - quietUntil.orElse(now) < 0;
@@ -50,30 +59,40 @@ final class ProblemLog {
                 problems.stream()
                         .filter(it -> !quiet || NORMAL_AT_FIRST_START.stream().noneMatch(it::is))
                         .toList();
-        changes(logged, next, wall);
-        logged = next;
-        return next;
-    }
-
-    private static void changes(List<Problem> before, List<Problem> after, Instant now) {
-        for (Problem problem : before) {
-            if (after.stream().noneMatch(problem::isSameAs)) {
+        for (Entry entry : logged) {
+            Problem problem = entry.problem();
+            if (next.stream().noneMatch(problem::isSameAs)) {
                 LOG.info(
                         "problem {} has ended after {} s",
                         title(problem),
-                        Math.max(0, Duration.between(problem.since(), now).toSeconds()));
+                        Math.max(0, Duration.between(problem.since(), wall).toSeconds()));
             }
         }
-        for (Problem problem : after) {
-            if (before.stream().noneMatch(problem::isSameAs)) {
-                LOG.warn(
-                        "problem {} has begun: {}{}. Remedy: {}",
-                        title(problem),
-                        problem.summary(),
-                        problem.evidence().isEmpty() ? "" : " (" + problem.evidence() + ")",
-                        problem.advice());
-            }
+        logged = next.stream().map(problem -> log(problem, now)).toList();
+        return logged.stream().filter(Entry::warned).map(Entry::problem).toList();
+    }
+
+    private Entry log(Problem problem, long now) {
+        Optional<Entry> before =
+                logged.stream().filter(entry -> entry.problem().isSameAs(problem)).findFirst();
+        if (before.filter(Entry::warned).isPresent()) {
+            return before.get();
         }
+        long loggedAt = before.map(Entry::loggedAt).orElse(now);
+        boolean expected = planned.explains(problem, Duration.ofNanos(now - loggedAt));
+        String text =
+                problem.summary()
+                        + (problem.evidence().isEmpty() ? "" : " (" + problem.evidence() + ")");
+        if (!expected) {
+            LOG.warn(
+                    "problem {} has begun: {}. Remedy: {}", title(problem), text, problem.advice());
+        } else if (before.isEmpty()) {
+            LOG.info(
+                    "problem {} is expected during a switchover, restart or stop: {}",
+                    title(problem),
+                    text);
+        }
+        return new Entry(problem, loggedAt, !expected);
     }
 
     private static String title(Problem problem) {

@@ -2,14 +2,21 @@ package io.matriarch.engine.shell;
 
 import io.matriarch.engine.decide.rules.SyncCandidates;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Settings;
+import java.time.Duration;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns once each time that strict synchronous mode starts to block commits. */
+/** Warns once each time that strict synchronous mode blocks commits for more than a moment. */
 final class StrictModeLog {
     private static final Logger LOG = LoggerFactory.getLogger(HaMember.class);
 
+    /** After a switchover or a restart, the standbys need a moment to connect. */
+    private static final Duration GRACE = ProblemCode.COMMITS_WAITING.grace();
+
+    private OptionalLong blockedSince = OptionalLong.empty();
     private boolean warned;
 
     void update(Situation s) {
@@ -22,11 +29,13 @@ final class StrictModeLog {
                         && s.settings().synchronousMode() != Settings.SynchronousMode.OFF
                         && s.settings().synchronous().strict()
                         && new SyncCandidates(s).fit().isEmpty();
-        if (blocked && !warned) {
+        blockedSince = s.since(blockedSince, blocked);
+        boolean lasting = blocked && !s.isWithin(blockedSince, GRACE);
+        if (lasting && !warned) {
             LOG.warn(
                     "No active replication connections from Patroni members and"
                             + " synchronous_mode_strict is requested. Commits will be delayed.");
         }
-        warned = blocked;
+        warned = lasting;
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.engine.shell;
 
 import static io.matriarch.engine.decide.rules.Situations.member;
+import static io.matriarch.engine.model.Records.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -11,7 +12,6 @@ import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.model.StandbyNames;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,13 @@ class StrictModeLogTest {
         logger.addAppender(appender);
         try {
             StrictModeLog log = new StrictModeLog();
-            Stream.of(cycles).map(Situations::now).forEach(log::update);
+            for (int i = 0; i < cycles.length; i++) {
+                log.update(
+                        with(
+                                cycles[i].now(),
+                                "now",
+                                Situations.NOW + Duration.ofSeconds(5L * i).toNanos()));
+            }
         } finally {
             logger.detachAppender(appender);
             logger.setLevel(before);
@@ -54,8 +60,19 @@ class StrictModeLogTest {
 
     @Test
     void warnsAgainAfterAStandbyHasComeAndGone() {
-        assertThat(logged(alone(), alone().awaiting(StandbyNames.OFF, "b", 1000), alone()))
+        assertThat(
+                        logged(
+                                alone(),
+                                alone(),
+                                alone().awaiting(StandbyNames.OFF, "b", 1000),
+                                alone(),
+                                alone()))
                 .containsExactly(WARNING, WARNING);
+    }
+
+    @Test
+    void doesNotWarnIfAStandbyConnectsSoon() {
+        assertThat(logged(alone(), alone().awaiting(StandbyNames.OFF, "b", 1000))).isEmpty();
     }
 
     @Test

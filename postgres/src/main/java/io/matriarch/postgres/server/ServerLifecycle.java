@@ -204,6 +204,9 @@ public final class ServerLifecycle implements LifecycleView {
         boolean replaced = status.compareAndSet(old, next);
         if (replaced && next.state() != old.state()) {
             LOG.debug("State {} -> {}", old.state().text(), next.state().text());
+            if (next.state() == MemberState.CRASHED) {
+                LOG.warn("PostgreSQL has exited unexpectedly");
+            }
         }
         return replaced;
     }

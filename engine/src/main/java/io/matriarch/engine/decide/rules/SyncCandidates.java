@@ -17,6 +17,8 @@ import java.util.TreeMap;
 
 /** Which standbys commits could wait for, and why others may not be waited for. */
 public final class SyncCandidates {
+    private static final String OPTS_OUT = "has asked not to be synchronous";
+
     private static final List<String> STATES = List.of("async", "potential", "quorum", "sync");
 
     private final Situation s;
@@ -63,7 +65,10 @@ public final class SyncCandidates {
                 .toList();
     }
 
-    /** For the log: {@code "b (lags), c (tag nosync)"}; empty text if all are fit. */
+    /**
+     * For the log: {@code "b is 9 bytes behind, c has stopped confirming WAL"}; empty text if all
+     * are fit.
+     */
     String unfit() {
         return String.join(
                 ", ", unfit.entrySet().stream().map(e -> e.getKey() + " " + e.getValue()).toList());
@@ -75,7 +80,13 @@ public final class SyncCandidates {
                 .filter(standby -> standby.name().equalsIgnoreCase(name))
                 .findFirst()
                 .map(standby -> obstacle(standby, member(standby.name())))
-                .orElse(Optional.of("is not streaming from " + s.me().name()));
+                .orElse(Optional.of("is not streaming from " + s.me().name()))
+                .map(
+                        why ->
+                                why.equals(OPTS_OUT)
+                                        ? why
+                                                + " (it has the nosync tag, is about to stop, or has lost WAL)"
+                                        : why);
     }
 
     private Optional<Member> member(String name) {
@@ -93,7 +104,8 @@ public final class SyncCandidates {
             return Optional.of("is in the state \"" + member.state() + "\"");
         }
         if (member.tags().nosync()) {
-            return Optional.of("has the nosync tag");
+            // A daemon also publishes this tag by itself, such as before a planned stop.
+            return Optional.of(OPTS_OUT);
         }
         if (!sites.allows(member)) {
             return Optional.of(

@@ -68,9 +68,14 @@ public final class Upstreams {
     /** Starts the stopped server as a standby. */
     public static Move startStandby(Situation s, Optional<Upstream> upstream, String message) {
         return say(s, message)
-                .start(
-                        new PostgresAction.StartStandby(
-                                upstream, s.startTimeout(), "restarting after failure"));
+                .start(new PostgresAction.StartStandby(upstream, s.startTimeout(), startTitle(s)));
+    }
+
+    private static String startTitle(Situation s) {
+        if (s.local().state().isFailure()) {
+            return "restarting after failure";
+        }
+        return s.handover().isPresent() ? "starting after demotion" : "starting as a standby";
     }
 
     /** The upstream after a base backup, where the replication slot is created too. */
