@@ -1,14 +1,20 @@
 package io.matriarch.problems;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
 import io.matriarch.endtoend.PoolerHosts;
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.MemberFile;
 import io.matriarch.lab.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,6 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class ClientProblemsTest {
+    private static final String ADVICE_TO_WAIT = "(?i)(:|->) wait\\b";
+
     @RegisterExtension final TestCluster cluster = new TestCluster();
     private final Operator operator = new Operator(cluster);
 
@@ -52,6 +60,55 @@ class ClientProblemsTest {
         Files.writeString(file, valid);
         pooler.console(0, "RELOAD");
         operator.awaitNoProblems();
+    }
+
+    @Test
+    void anErrorOfPostgresqlIsTheEvidenceAndNoRemedyIsToWait() throws Exception {
+        Node primary = cluster.start(LabPlan.three().withMembers(2).timed(30, 2, 10));
+        SoftAssertions softly = new SoftAssertions();
+        try (Connection session = primary.connect();
+                Statement sql = session.createStatement()) {
+            assertThatThrownBy(
+                            () ->
+                                    sql.execute(
+                                            "select count(pg_advisory_lock(i)) from generate_series(1, 10000000) i"))
+                    .hasMessageContaining("out of shared memory");
+            softly.assertThat(explainOnAllMembers("postgres_down"))
+                    .contains("out of shared memory", "max_locks_per_transaction")
+                    .doesNotContainPattern(ADVICE_TO_WAIT);
+        }
+        operator.awaitNoProblems();
+
+        try (Connection session = primary.connect();
+                Statement sql = session.createStatement()) {
+            reachWraparoundStop(sql);
+            operator.configure(primary, "{\"synchronous_mode\": true}");
+            softly.assertThat(explainOnAllMembers("commits_not_waiting"))
+                    .contains("to avoid wraparound data loss")
+                    .doesNotContainPattern(ADVICE_TO_WAIT);
+        }
+        softly.assertAll();
+    }
+
+    /** Edits the age of a temporary table, which autovacuum cannot freeze. */
+    private static void reachWraparoundStop(Statement sql) throws SQLException {
+        sql.execute("create temporary table old (x int)");
+        sql.execute("update pg_class set relfrozenxid = '2148000001' where relname = 'old'");
+        sql.execute(
+                "update pg_database set datfrozenxid = '2148000000' where datname = 'postgres'");
+        sql.execute("vacuum pg_am");
+        assertThatThrownBy(() -> sql.execute("select txid_current()"))
+                .hasMessageContaining("wraparound");
+    }
+
+    private String explainOnAllMembers(String code) throws Exception {
+        StringBuilder text = new StringBuilder();
+        for (Node node : cluster.nodes()) {
+            cluster.await(code, () -> Operator.codes(node).contains(code));
+            text.append(cluster.lab().tool("", "explain", MemberFile.SCOPE, node.name()).output());
+        }
+        System.out.println(text);
+        return text.toString().replaceAll("\\s+", " ");
     }
 
     @Test

@@ -314,6 +314,7 @@ final class PostgresWiring {
                         overrides,
                         observations,
                         heartbeat,
+                        commitWaits,
                         stopper,
                         guardian,
                         files,
@@ -358,8 +359,7 @@ final class PostgresWiring {
                                         slotExecutor
                                                 .fault()
                                                 .filter(any -> lifecycle.role() == Role.PRIMARY),
-                                        applier.fault(),
-                                        commitWaits.fault())
+                                        applier.fault())
                                 .flatMap(Optional::stream)
                                 .toList();
 

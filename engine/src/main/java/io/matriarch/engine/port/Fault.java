@@ -15,10 +15,6 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         READ_ONLY_DATABASES,
         NO_FREE_CONNECTION,
         BROKEN_LOGIN,
-        /** PostgreSQL accepts the login, but answers the status query with an error. */
-        FAILING_QUERY,
-        /** The commit that tests whether commits wait for a standby has failed. */
-        FAILING_COMMIT,
         REJECTED_LOGIN,
         REWIND_OBSTACLE,
         LOCK_OF_SESSION,

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  *
  * @param loginError PostgreSQL rejects the login of the daemon's superuser
  * @param startError why the last start failed or the server crashed, while it is not running
+ * @param queryError why the last status query, or the login for it, has failed
+ * @param commitError why the check that commits wait for a synchronous standby has failed
  * @param replication why a standby does not stream from its upstream
  * @param replayDelayed {@code recovery_min_apply_delay} is set, so replay lag is intended
  * @param archiver the last attempt to archive a WAL file has failed
@@ -27,6 +29,8 @@ import java.util.stream.Stream;
 public record ServerDiagnostics(
         Optional<String> loginError,
         Optional<String> startError,
+        Optional<String> queryError,
+        Optional<String> commitError,
         Optional<ReplicationFailure> replication,
         boolean replayDelayed,
         Optional<ArchiverFailure> archiver,
@@ -41,6 +45,8 @@ public record ServerDiagnostics(
     /** Nothing is known to be wrong. */
     public static final ServerDiagnostics NONE =
             new ServerDiagnostics(
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
@@ -70,6 +76,8 @@ public record ServerDiagnostics(
         return new ServerDiagnostics(
                 loginError,
                 startError,
+                queryError,
+                commitError,
                 replication,
                 replayDelayed,
                 archiver,

@@ -88,6 +88,8 @@ record StandbyRemedies(Cluster cluster) {
                     new ServerDiagnostics(
                             Optional.empty(),
                             Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
                             cause().map(cause -> new ReplicationFailure(cause, cause.name())),
                             false,
                             Optional.empty(),

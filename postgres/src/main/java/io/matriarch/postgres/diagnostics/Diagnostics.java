@@ -17,6 +17,7 @@ import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.monitor.Activity;
+import io.matriarch.postgres.monitor.CommitWaitMonitor;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.os.Lanes;
@@ -55,6 +56,7 @@ public final class Diagnostics {
     private final LifecycleView lifecycle;
     private final Observations observations;
     private final Heartbeat heartbeat;
+    private final CommitWaitMonitor commitProbe;
     private final Stopper stopper;
     private final Guardian guardian;
     private final Executor threads;
@@ -84,6 +86,7 @@ public final class Diagnostics {
             ParameterOverrides overrides,
             Observations observations,
             Heartbeat heartbeat,
+            CommitWaitMonitor commitProbe,
             Stopper stopper,
             Guardian guardian,
             ConfigFiles files,
@@ -94,6 +97,7 @@ public final class Diagnostics {
         this.lifecycle = lifecycle;
         this.observations = observations;
         this.heartbeat = heartbeat;
+        this.commitProbe = commitProbe;
         this.stopper = stopper;
         this.guardian = guardian;
         this.threads = lanes.readers();
@@ -214,6 +218,8 @@ public final class Diagnostics {
                 login.filter(SqlErrors::loginRejected).map(SqlErrors::text),
                 startErrors.update(
                         lifecycle.state(), lifecycle.status().problem(), System.nanoTime()),
+                heartbeat.queryError(),
+                commitProbe.error(),
                 replication.result(),
                 activity().filter(Activity::replayDelayed).isPresent(),
                 archiver.result(),
@@ -229,10 +235,6 @@ public final class Diagnostics {
     /** Omits rejected logins if another problem has their cause. */
     private List<Fault> faults() {
         List<Fault> all = new ArrayList<>(faults.result());
-        heartbeat
-                .queryFault()
-                .filter(any -> observations.last().filter(LocalState::postmasterAlive).isPresent())
-                .ifPresent(all::add);
         if (replication.result().isEmpty()
                 && all.stream().noneMatch(it -> it.kind() == Fault.Kind.EXPIRED_PASSWORD)) {
             logins.result().ifPresent(all::add);

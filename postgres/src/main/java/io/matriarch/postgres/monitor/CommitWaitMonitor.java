@@ -1,7 +1,6 @@
 package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.StandbyNames;
-import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ParameterOverrides;
@@ -88,10 +87,9 @@ public final class CommitWaitMonitor {
         return subject.isPresent() && subject.equals(confirmedBefore);
     }
 
-    /** PostgreSQL's error for the last probe, if it had one. */
-    public Optional<Fault> fault() {
-        return error.filter(SqlErrors::isServerFault)
-                .map(e -> Fault.of(Fault.Kind.FAILING_COMMIT, SqlErrors.text(e)));
+    /** Why the last probe has failed, if it has. */
+    public Optional<String> error() {
+        return error.map(SqlErrors::text);
     }
 
     /** Empty if commits need not wait, or if the user manages the setting. */
@@ -126,7 +124,12 @@ public final class CommitWaitMonitor {
             error = Optional.empty();
         } catch (SQLException e) {
             error = Optional.of(e);
-            warnOnce(e);
+            if (SqlErrors.isDisconnect(e)) {
+                // The status query reports a server that has gone without being asked to.
+                LOG.debug("the check of synchronous_standby_names was interrupted", e);
+            } else {
+                warnOnce(e);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

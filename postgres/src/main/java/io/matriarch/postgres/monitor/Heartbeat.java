@@ -1,7 +1,6 @@
 package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.port.Fault;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
@@ -60,11 +59,14 @@ public final class Heartbeat {
         return loginError;
     }
 
-    /** PostgreSQL's error for the last status query, if it had one. Any thread may call this. */
-    public Optional<Fault> queryFault() {
-        return queryError
-                .filter(SqlErrors::isServerFault)
-                .map(e -> Fault.of(Fault.Kind.FAILING_QUERY, SqlErrors.text(e)));
+    /** Why the last status query or its login has failed, if it has. Any thread may call this. */
+    public Optional<String> queryError() {
+        return queryError.map(SqlErrors::text);
+    }
+
+    /** The server is stopped or is starting, so the last error no longer describes it. */
+    void clearQueryError() {
+        queryError = Optional.empty();
     }
 
     /**
@@ -102,7 +104,7 @@ public final class Heartbeat {
             answer = open.ask(members());
             queryError = Optional.empty();
         } catch (SQLException e) {
-            queryError = Optional.of(e).filter(any -> loginError.isEmpty());
+            queryError = Optional.of(e);
             throw e;
         }
         activity = Optional.of(answer.activity());

@@ -18,6 +18,7 @@ import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.sql.SqlErrors;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reads the state of the local server, and changes nothing but caches, such as the PID and the
@@ -103,13 +105,20 @@ public final class Observer {
                     recovery.upstreamOf(answer.connInfo()),
                     status.wal().filter(any -> status.inRecovery()).flatMap(wal::writtenAt));
         } catch (SQLException e) {
-            log.warn("could not query the status of PostgreSQL: {}", e.getMessage());
+            boolean expected =
+                    SqlErrors.isDisconnect(e) && lifecycle.state().isStopOrRestart()
+                            || Sql.notYetOpen(e) && lifecycle.state().isStarting();
+            log.atLevel(expected ? Level.DEBUG : Level.WARN)
+                    .log("could not query the status of PostgreSQL: {}", e.getMessage());
             return withoutStatus(
                     look, Sql.notYetOpen(e) ? Observation.Server.CLOSED : Observation.Server.OPEN);
         }
     }
 
     private Observation withoutStatus(DataDirectory.Look look, Observation.Server server) {
+        if (server != Observation.Server.OPEN) {
+            heartbeat.clearQueryError();
+        }
         boolean stopped = server == Observation.Server.STOPPED;
         boolean readsControl =
                 stopped

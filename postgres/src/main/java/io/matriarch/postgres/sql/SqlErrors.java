@@ -52,6 +52,12 @@ public final class SqlErrors {
         return fromServer(failure) && !String.valueOf(failure.getSQLState()).startsWith("57");
     }
 
+    /** Whether the connection was refused or has ended, as it does when the server stops. */
+    public static boolean isDisconnect(SQLException failure) {
+        String state = String.valueOf(failure.getSQLState());
+        return state.startsWith("57P") || state.startsWith("08") && !loginRejected(failure);
+    }
+
     /** A TLS error also wraps a timeout or a lost connection. */
     private static boolean isTlsFailure(Throwable cause) {
         return cause instanceof SSLException && !(cause.getCause() instanceof IOException);

@@ -85,19 +85,24 @@ class PrimaryDiagnosticsTest {
                                     locks.execute(
                                             "SELECT count(pg_advisory_lock(i)) FROM generate_series(1, 10000000) i"))
                     .hasMessageContaining("out of shared memory");
-            assertThat(
-                            Diagnoses.<String>awaitPresent(
-                                    node,
-                                    it ->
-                                            it.evidence(Fault.Kind.FAILING_QUERY)
-                                                    .or(
-                                                            () ->
-                                                                    it.evidence(
-                                                                            Fault.Kind
-                                                                                    .BROKEN_LOGIN))))
+            assertThat(awaitPresent(node, ServerDiagnostics::queryError))
                     .contains("out of shared memory", "max_locks_per_transaction");
         }
+        awaitEmpty(node, ServerDiagnostics::queryError);
         awaitEmpty(node, it -> it.faults().stream().findFirst());
+    }
+
+    @Test
+    void aStatusQueryThatWaitsForALockIsQuotedUntilTheServerStops() throws Exception {
+        node.observe();
+        try (Connection session = node.connect();
+                Statement statement = session.createStatement()) {
+            statement.execute("BEGIN; LOCK pg_catalog.pg_roles");
+            assertThat(awaitPresent(node, ServerDiagnostics::queryError))
+                    .containsPattern("timeout|timed out");
+            node.postmaster().kill();
+        }
+        awaitEmpty(node, ServerDiagnostics::queryError);
     }
 
     @Test

@@ -37,26 +37,33 @@ final class MemberDefect {
 
     private final Optional<Problem> problem;
 
+    /** While the leader has this problem, it lists no new synchronous standby. */
+    private final Optional<Problem> unconfirmedSync;
+
     MemberDefect(String member, List<Problem> problems) {
         this.problem =
                 problems.stream()
                         .filter(it -> it.isAbout(member) && CAUSES.stream().anyMatch(it::is))
                         .min(Problem.ORDER);
+        this.unconfirmedSync =
+                problems.stream().filter(it -> it.is(ProblemCode.COMMITS_NOT_WAITING)).findFirst();
     }
 
     /** The reason with the problem as its cause and the problem's remedy. */
     Reason applyTo(Reason reason) {
-        if (problem.isEmpty() || INDEPENDENT.contains(reason.kind())) {
+        Optional<Problem> found =
+                problem.or(() -> unconfirmedSync.filter(any -> reason.kind() == Kind.SYNCHRONOUS));
+        if (found.isEmpty() || INDEPENDENT.contains(reason.kind())) {
             return reason;
         }
-        String cause = problem.get().summary();
+        String cause = found.get().summary();
         boolean informative =
                 Set.of(Kind.LAG, Kind.TIMELINE, Kind.SYNCHRONOUS).contains(reason.kind());
         return new Reason(
                 reason.kind(),
                 reason.words(),
                 informative ? reason.sentence() + "; " + cause : cause,
-                problem.get().advice());
+                found.get().advice());
     }
 
     /** For a member whose reasons do not name the problem, such as one that would take over. */

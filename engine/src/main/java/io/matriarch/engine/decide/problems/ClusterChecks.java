@@ -42,9 +42,11 @@ final class ClusterChecks {
 
     private final ProblemFacts facts;
     private final ProblemTracker previous;
+    private final OutageCauses causes;
     private final Situation s;
 
-    ClusterChecks(ProblemFacts facts, ProblemTracker previous) {
+    ClusterChecks(ProblemFacts facts, ProblemTracker previous, OutageCauses causes) {
+        this.causes = causes;
         this.facts = facts;
         this.previous = previous;
         this.s = facts.situation();
@@ -86,6 +88,7 @@ final class ClusterChecks {
                             .noPrimary(
                                     Duration.ZERO,
                                     facts.dcs(),
+                                    causes,
                                     Problems.lastLeader(s).filter(this::isUnresponsive)));
         }
         return findings;
@@ -241,7 +244,8 @@ final class ClusterChecks {
                 previous.whileFailoverWasPossible(
                         silence.compareTo(outage) > 0 ? silence : outage, s.now());
         return Optional.of(
-                failovers.noPrimary(waited, facts.dcs(), leader.filter(this::isUnresponsive)));
+                failovers.noPrimary(
+                        waited, facts.dcs(), causes, leader.filter(this::isUnresponsive)));
     }
 
     /** The members that were seen to run a primary, sorted by name. */

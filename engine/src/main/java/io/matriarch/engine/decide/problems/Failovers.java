@@ -9,6 +9,8 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation.Prospect;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Reason.Kind;
 import java.time.Duration;
@@ -76,7 +78,11 @@ final class Failovers {
      * @param waited how long there has been no primary, or the leader's daemon has been unreachable
      * @param unresponsiveLeader the leader, if all requests to it have timed out
      */
-    Finding noPrimary(Duration waited, ProblemFacts.Dcs dcs, Optional<String> unresponsiveLeader) {
+    Finding noPrimary(
+            Duration waited,
+            ProblemFacts.Dcs dcs,
+            OutageCauses causes,
+            Optional<String> unresponsiveLeader) {
         Finding finding = Finding.of(NO_PRIMARY, summary(unresponsiveLeader)).critical();
         if (s.view().isEmpty() || dcs.writeError().isPresent()) {
             return finding.withEvidence("no member can hold the leader lease without the DCS")
@@ -91,16 +97,29 @@ final class Failovers {
                                     .formatted(leader.get().name(), leader.get().state()));
             return s.settings().pause()
                     ? inMaintenanceMode(held, List.of())
-                    : held.withRemedy(
-                            "wait for its start, promotion or handover; if it cannot start within primary_start_timeout (%d s), a replica takes over if one is eligible"
-                                    .formatted(s.startTimeout().toSeconds()));
+                    : awaitingLeader(held, leader.get(), causes);
         }
         if (leader.isEmpty() && cluster().systemId().isEmpty() && s.term().isEmpty()) {
-            return beforeBootstrap(finding);
+            return beforeBootstrap(finding, causes);
         }
         String evidence =
                 leader.map(Failovers::unresponsive).orElse("no member holds the leader lease");
         return withTakeover(finding, evidence, waited, dcs);
+    }
+
+    private Finding awaitingLeader(Finding finding, Member leader, OutageCauses causes) {
+        String takeover =
+                "; if it cannot start within primary_start_timeout (%d s), a replica takes over if one is eligible"
+                        .formatted(s.startTimeout().toSeconds());
+        Optional<Problem> cause = causes.on(leader.name());
+        if (cause.isEmpty()) {
+            return finding.withRemedy("wait for its start, promotion or handover" + takeover);
+        }
+        Finding caused = finding.causedBy(cause.get());
+        boolean started = s.named() ? s.local().state() == MemberState.RUNNING : leader.isRunning();
+        return started || caused.command().isPresent()
+                ? caused
+                : caused.withRemedy(caused.remedy() + takeover);
     }
 
     /** The leader renews its lease, so there is no failover, but no standby can connect to it. */
@@ -124,11 +143,14 @@ final class Failovers {
                 .orElse("the cluster has no primary, so writes fail");
     }
 
-    private Finding beforeBootstrap(Finding finding) {
+    private Finding beforeBootstrap(Finding finding, OutageCauses causes) {
         Optional<String> backups = BootstrapGuard.backupObjection(s);
         if (backups.isEmpty()) {
-            return finding.withEvidence("the cluster has not been bootstrapped yet")
-                    .withRemedy("wait for the bootstrap; the members' logs show its progress");
+            Finding waiting =
+                    finding.withEvidence("the cluster has not been bootstrapped yet")
+                            .withRemedy(
+                                    "wait for the bootstrap; the members' logs show its progress");
+            return causes.onAnyMember().map(waiting::causedBy).orElse(waiting);
         }
         return finding.withEvidence("no empty cluster is bootstrapped, because " + backups.get())
                 .withRemedy(

@@ -19,7 +19,6 @@ final class FaultChecks {
 
     List<Finding> check() {
         return faults.stream()
-                .filter(fault -> !ServerChecks.EVIDENCE.contains(fault.kind()))
                 .map(fault -> describe(fault).about(name).withEvidence(fault.evidence()))
                 .toList();
     }
@@ -34,8 +33,6 @@ final class FaultChecks {
                             "unless that is intended, reset the parameter; open sessions must then reconnect");
             case NO_FREE_CONNECTION -> noFreeConnection();
             case BROKEN_LOGIN -> brokenLogin();
-            case FAILING_QUERY, FAILING_COMMIT ->
-                    throw new IllegalArgumentException(fault.kind() + " is only evidence");
             case REJECTED_LOGIN -> rejectedLogin();
             case REWIND_OBSTACLE -> rewindObstacle();
             case LOCK_OF_SESSION ->

@@ -70,6 +70,12 @@ record Finding(
         return new Finding(code, severity, member, age, summary, evidence, text, shellCommand);
     }
 
+    /** Adds the evidence of the cause, and takes over its remedy. */
+    Finding causedBy(Problem cause) {
+        return withEvidence(evidence + "; " + cause.summary() + ": " + cause.evidence())
+                .withRemedy(cause.remedy(), cause.command());
+    }
+
     Problem toProblem(Instant since) {
         return new Problem(code.key(), severity, member, since, summary, evidence, remedy, command);
     }

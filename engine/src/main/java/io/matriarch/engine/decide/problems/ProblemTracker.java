@@ -42,13 +42,15 @@ public final class ProblemTracker {
         findings.addAll(new DcsChecks(s, facts.dcs()).check());
         CrossSiteChecks.check(s).ifPresent(findings::add);
         RestoreTestChecks.check(s).ifPresent(findings::add);
-        findings.addAll(new ServerChecks(facts).check());
+        findings.addAll(new AvailabilityChecks(facts).check());
+        findings.addAll(new CommitChecks(facts).check());
+        findings.addAll(new DiskChecks(facts).check());
         ArchiveChecks.check(facts).ifPresent(findings::add);
         findings.addAll(new FaultChecks(facts).check());
         findings.addAll(new ReplicationChecks(facts).check());
         findings.addAll(LogicalSlotChecks.check(s));
         findings.addAll(HostDefectChecks.check(s));
-        findings.addAll(new ClusterChecks(facts, this).check());
+        findings.addAll(new ClusterChecks(facts, this, new OutageCauses(s, findings)).check());
         DiscardedCommitsCheck.check(facts).ifPresent(findings::add);
         dropEffects(findings);
 

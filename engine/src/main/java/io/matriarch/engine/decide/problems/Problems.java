@@ -187,6 +187,11 @@ public final class Problems {
         }
     }
 
+    /** The remedy if the evidence is an error of PostgreSQL, which has its own hint. */
+    static String fixError(String member) {
+        return "fix the cause of this error on %s; the daemon keeps trying".formatted(member);
+    }
+
     /** The remedy for whatever maintenance mode causes, if a procedure has turned it on. */
     static Optional<String> procedureRemedy(Situation s) {
         if (MaintenanceRun.isRunningRestoreIn(s.settings().document())) {

@@ -80,6 +80,11 @@ final class Incident {
                         .peer("b", true, 0, Map.of()));
     }
 
+    static Incident beforeBootstrap() {
+        return new Incident(
+                Situations.member().local(Situations.empty()).initialize(Optional.empty()));
+    }
+
     Incident where(Consumer<Situations> change) {
         change.accept(situations);
         return this;
@@ -123,6 +128,14 @@ final class Incident {
 
     Incident startError(String error) {
         return diagnosed("startError", error);
+    }
+
+    Incident queryError(String error) {
+        return diagnosed("queryError", error);
+    }
+
+    Incident commitError(String error) {
+        return diagnosed("commitError", error);
     }
 
     Incident unprotected(String reason) {

@@ -404,7 +404,7 @@ class ProblemChecksTest {
                                                                 StandbyNames.all(List.of("b")),
                                                                 "b",
                                                                 1000))
-                                .fault(Fault.Kind.FAILING_COMMIT),
+                                .commitError("seen"),
                         "warning commits_not_waiting",
                         "the test commit has failed: seen",
                         "fix the cause of this error"),
@@ -416,7 +416,7 @@ class ProblemChecksTest {
                                                         Situations.mute(
                                                                 MemberState.STARTING,
                                                                 Role.REPLICA)))
-                                .fault(Fault.Kind.FAILING_QUERY),
+                                .queryError("seen"),
                         "warning postgres_down",
                         "seen",
                         "fix the cause of this error"),

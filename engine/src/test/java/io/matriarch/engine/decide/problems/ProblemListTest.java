@@ -14,9 +14,11 @@ import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.Explanation.Prospect;
+import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Problem.Severity;
 import io.matriarch.engine.model.Reason;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.port.DcsDiagnosis;
 import java.time.Duration;
@@ -52,6 +54,58 @@ class ProblemListTest {
         assertThat(incident.after(ofSeconds(10)))
                 .extracting(Problem::since)
                 .containsExactly(Situations.WALL.minusSeconds(10));
+    }
+
+    @Test
+    void aMissingPrimaryHasTheLeadersErrorBeforeThatIsAProblemOfItsOwn() {
+        Incident incident =
+                Incident.onPrimary()
+                        .where(s -> s.local(Situations.mute()))
+                        .queryError("out of shared memory");
+
+        assertThat(incident.after(Duration.ZERO))
+                .singleElement()
+                .satisfies(
+                        problem -> {
+                            assertThat(problem.code()).isEqualTo("no_primary");
+                            assertThat(problem.evidence()).endsWith("out of shared memory");
+                            assertThat(problem.remedy()).startsWith("fix the cause");
+                        });
+    }
+
+    @Test
+    void aMissingPrimaryHasTheRemedyThatTheLeaderReports() {
+        Incident incident =
+                onReplica()
+                        .where(s -> s.stoppedPeer("b"))
+                        .reportedBy("b", problem("postgres_down", "b", 1));
+
+        assertThat(incident.after(Duration.ZERO))
+                .extracting(Problem::advice)
+                .containsExactly("the fix: the command", "the fix: the command");
+    }
+
+    @Test
+    void aStartThatIsRepeatedAfterAnErrorIsNotWorthWaitingFor() {
+        Incident incident =
+                Incident.onPrimary()
+                        .where(s -> s.local(Situations.mute(MemberState.STARTING, Role.PRIMARY)))
+                        .startError("PANIC: could not locate a valid checkpoint record");
+
+        assertThat(incident.after(ofSeconds(10)))
+                .hasSize(2)
+                .noneMatch(problem -> problem.remedy().contains("wait"));
+    }
+
+    @Test
+    void aFailingBootstrapIsNotWorthWaitingFor() {
+        Incident incident = Incident.beforeBootstrap();
+        assertThat(incident.after(Duration.ZERO).get(0).remedy())
+                .startsWith("wait for the bootstrap");
+
+        Problem problem = incident.startError("initdb: invalid locale").after(Duration.ZERO).get(0);
+        assertThat(problem.evidence()).endsWith("invalid locale");
+        assertThat(problem.remedy()).doesNotContain("wait");
     }
 
     @Test

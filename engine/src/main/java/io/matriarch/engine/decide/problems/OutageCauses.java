@@ -1,0 +1,45 @@
+package io.matriarch.engine.decide.problems;
+
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.model.ProblemCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Why a member runs no primary, as that member reports it. The missing primary then has the same
+ * evidence and remedy, so it does not advise to wait beside an error.
+ *
+ * @param own the findings of this member, including those in their grace period
+ */
+record OutageCauses(Situation s, List<Finding> own) {
+    private static final List<ProblemCode> CODES =
+            List.of(
+                    ProblemCode.SHUTDOWN_BLOCKED,
+                    ProblemCode.LOGINS_FAILING,
+                    ProblemCode.AUTHENTICATION_FAILED,
+                    ProblemCode.POSTGRES_DOWN,
+                    ProblemCode.POSTGRES_NOT_RESPONDING,
+                    ProblemCode.REPLAY_BLOCKED);
+
+    OutageCauses {
+        own = List.copyOf(own);
+    }
+
+    Optional<Problem> on(String member) {
+        return all().filter(problem -> problem.isAbout(member)).min(Problem.ORDER);
+    }
+
+    Optional<Problem> onAnyMember() {
+        return all().min(Problem.ORDER);
+    }
+
+    private Stream<Problem> all() {
+        return Stream.concat(
+                        own.stream().map(finding -> finding.toProblem(s.wall())),
+                        Problems.ofOtherMembers(s).stream())
+                .filter(problem -> CODES.stream().anyMatch(problem::is))
+                .filter(problem -> !AvailabilityChecks.isOnlyState(problem.evidence()));
+    }
+}
