@@ -44,6 +44,7 @@ import io.matriarch.postgres.replication.ConfirmedWalCheck;
 import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.Reconnector;
+import io.matriarch.postgres.replication.ReplayBlockers;
 import io.matriarch.postgres.replication.SiteCatchUp;
 import io.matriarch.postgres.replication.StandbyRepair;
 import io.matriarch.postgres.replication.WalFetcher;
@@ -374,9 +375,15 @@ final class PostgresWiring {
                         starter,
                         stopper,
                         callbacks);
+        ReplayBlockers blockers = new ReplayBlockers(installation, tracker, io);
         WalFetcher walFetcher =
                 new WalFetcher(
-                        installation, memberFiles, follower, installer, statusOf(observations));
+                        installation,
+                        memberFiles,
+                        follower,
+                        blockers,
+                        installer,
+                        statusOf(observations));
         UntestedVersion version = new UntestedVersion(installation);
         Actions actions =
                 new Actions(
@@ -402,7 +409,7 @@ final class PostgresWiring {
                                 callbacks),
                         promoter,
                         follower,
-                        new SiteCatchUp(installation, follower, io),
+                        new SiteCatchUp(installation, follower, blockers, io),
                         walFetcher,
                         new Divergence(installation, tracker),
                         rewinder,

@@ -9,6 +9,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.engine.replication.BlockedReplay;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,7 @@ final class ActionRun {
         } else if (action instanceof PostgresAction.Restart restart) {
             restart(restart.timeout());
         } else if (action instanceof PostgresAction.FetchWal fetch) {
-            fetchWal(fetch);
+            unblockReplay(Duration.ZERO, () -> fetchWal(fetch));
         } else if (action instanceof PostgresAction.Promote promote) {
             long usual = node.noise("slow pre_promote").chance(0.1) ? 3_000 : 250;
             later(
@@ -416,7 +417,27 @@ final class ActionRun {
         server.promote(skipped, () -> lane.execute(() -> finish(SUCCEEDED)));
         port.changed();
         progress(new ActionProgress.Promoted());
+        unblockReplay(BlockedReplay.GRACE, () -> {});
         server.whenDown(() -> lane.execute(() -> fail("PostgreSQL ended while it was promoted")));
+    }
+
+    private void unblockReplay(Duration grace, Runnable then) {
+        pollReaders(new BlockedReplay(), grace, then);
+    }
+
+    private void pollReaders(BlockedReplay decisions, Duration delay, Runnable then) {
+        if (!server.readers().isBlocking()) {
+            then.run();
+            return;
+        }
+        Runnable poll =
+                () -> {
+                    if (server.readers().isBlocking() && !server.isStalled()) {
+                        server.readers().poll(decisions, lane.nanos());
+                    }
+                    pollReaders(decisions, BlockedReplay.POLL, then);
+                };
+        lane.after(delay, () -> ifRunning(poll));
     }
 
     private void follow(Optional<Upstream> upstream) {
@@ -471,12 +492,13 @@ final class ActionRun {
         if (more.isPresent()) {
             server.configure(true, Optional.of(site));
             Timeline theirs = more.get().timeline();
-            finish(
+            ActionResult behind =
                     new ActionResult.Behind(
                             site.member() + " has more",
                             theirs.number() > server.timeline().number()
                                     ? theirs.history()
-                                    : List.of()));
+                                    : List.of());
+            unblockReplay(Duration.ZERO, () -> finish(behind));
         } else {
             finish(SUCCEEDED);
         }

@@ -51,6 +51,7 @@ final class Checks {
         cluster.world().watch(new CrossSiteCheck(cluster));
         watch(cluster, new GuardianChecks(cluster, leases));
         cluster.observe(new AgreementChecks(cluster));
+        cluster.observe(new PromotionDelayCheck(cluster.world()));
         return new Checks(splitBrain, ledger, verdicts);
     }
 

@@ -140,6 +140,8 @@ final class FaultKinds {
                 of("rename-database", c -> c.slots().renameDatabase(true))
                         .endedBy(c -> c.slots().renameDatabase(false)),
                 onStandby("hang-wal-receiver", node -> node.server().stalls().hangReceiver()),
+                onStandby("block-replay", node -> node.server().readers().blockReplay())
+                        .endedBy(c -> c.server().readers().finish()),
                 onStandby("raise-limits", node -> node.server().stalls().raiseLimits()),
                 onStandby("remove-wal", node -> node.server().stalls().removeWal()),
                 onStandby("forbid-rewind", node -> node.configure(Node.Mending.NONE)));

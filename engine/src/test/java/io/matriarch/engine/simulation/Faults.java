@@ -299,6 +299,7 @@ final class Faults {
             } else {
                 node.startDaemon();
             }
+            node.server().readers().finish();
             node.server().resumeReplay();
             node.server().endHang();
         }

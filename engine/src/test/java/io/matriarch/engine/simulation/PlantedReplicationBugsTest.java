@@ -51,6 +51,21 @@ class PlantedReplicationBugsTest {
     }
 
     @Test
+    void p14APromotionWaitsForAReader() throws IOException {
+        assertThat(violated("readers-block-replay", server -> server.readers().forgetsPolls = true))
+                .contains("P14");
+    }
+
+    @Test
+    void p14AReaderOfAnotherDatabaseIsTerminated() throws IOException {
+        assertThat(
+                        violated(
+                                "readers-block-replay",
+                                server -> server.readers().ignoresDatabase = true))
+                .contains("P14");
+    }
+
+    @Test
     void c1TheSlotListIsNotSet() throws IOException {
         assertThat(
                         violated(

@@ -66,6 +66,7 @@ final class RandomSchedule {
         ConsumerSeeds.planFaults(setup, generator, duration);
         ReplicationSeeds.planFaults(setup.noise(), generator, duration);
         DefectSeeds.planFaults(cluster, generator, setup.noise(), duration);
+        ReaderSeeds.planFaults(setup.noise(), generator, duration);
         LeaseSeeds.planFaults(cluster, generator, setup.noise(), duration);
         generator.runFor(duration);
         generator.inject(FaultKinds.END);

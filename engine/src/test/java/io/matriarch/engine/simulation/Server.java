@@ -90,6 +90,7 @@ final class Server {
     private boolean rewindFailed;
     private final Map<String, ModelSlotMaintenance.SlotFile> slotFiles = new TreeMap<>();
     private final StandbyStalls stalls;
+    private final StandbyReaders readers;
     private Optional<Replayed> heldUp = Optional.empty();
     private Backlog backlog = Backlog.NONE;
     private final Hang hang;
@@ -109,6 +110,7 @@ final class Server {
         this.commits = new Commits(world, world.noise(name, "reload"));
         this.slot = new ModelSlot(world, this);
         this.stalls = new StandbyStalls(world, this);
+        this.readers = new StandbyReaders(world, this);
         this.machine = new Machine(world);
         this.hang = new Hang(world, machine);
     }
@@ -352,7 +354,14 @@ final class Server {
 
     void resumeReplay() {
         backlog = Backlog.NONE;
-        heldUp = Optional.empty();
+        heldUp = heldUp.filter(any -> readers.isBlocking());
+    }
+
+    /** The readers are gone. Replay continues, unless it is delayed or lacks a higher limit. */
+    void unblockReplay() {
+        if (backlog == Backlog.NONE && !stalls.pausesReplay()) {
+            resumeReplay();
+        }
     }
 
     long replayed() {
@@ -484,6 +493,10 @@ final class Server {
     /** The slots that the daemon maintains. */
     Map<String, ModelSlotMaintenance.SlotFile> slotFiles() {
         return slotFiles;
+    }
+
+    StandbyReaders readers() {
+        return readers;
     }
 
     StandbyStalls stalls() {
@@ -858,6 +871,10 @@ final class Server {
                     if (life != me || phase != Phase.STANDBY) {
                         return;
                     }
+                    if (readers.isBlocking()) {
+                        promote(highestTimeline, ended);
+                        return;
+                    }
                     if (stalls.pausesReplay()) {
                         crash(); // It cannot replay the rest of its WAL.
                         return;
@@ -1022,6 +1039,7 @@ final class Server {
 
     private void down(String why) {
         fleet.settle();
+        readers.serverStopped();
         recoversPrimary |= control.equals("in production");
         life++;
         hang.killProcesses();
@@ -1197,6 +1215,7 @@ final class Server {
         return source != this
                 && !tempo.slotTaken
                 && !stalls.blocksStreaming()
+                && (isConnected() || !readers.isBlocking())
                 && reportsReceived()
                 && !source.machine.isFrozen()
                 && !source.hang.stopsProcesses()

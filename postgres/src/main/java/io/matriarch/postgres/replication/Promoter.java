@@ -4,6 +4,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.engine.replication.BlockedReplay;
 import io.matriarch.postgres.archive.ArchiveBackfill;
 import io.matriarch.postgres.archive.BackfillFiles;
 import io.matriarch.postgres.conf.Reloader;
@@ -55,7 +56,7 @@ public final class Promoter {
     private final Headway headway;
     private final TimelinePlaceholders placeholders;
     private final TimelineSkipper skipper;
-    private final Executor background;
+    private final ReplayBlockers blockers;
 
     /**
      * Also takes back the request of an earlier daemon. A server that may have heard it counts as
@@ -72,7 +73,7 @@ public final class Promoter {
             Guardian guardian,
             Reloader reloader,
             Executor background) {
-        this.background = background;
+        this.blockers = new ReplayBlockers(installation, tracker, background);
         this.installation = installation;
         this.tracker = tracker;
         this.lifecycle = lifecycle;
@@ -85,6 +86,7 @@ public final class Promoter {
         this.placeholders = new TimelinePlaceholders(installation);
         this.skipper = new TimelineSkipper(installation, placeholders);
         request.withdraw();
+        blockers.restoreSettings();
         if (request.concernsRunningServer() && !request.isDone()) {
             lifecycle.report(ServerLifecycle.Event.PROMOTION_BEGUN);
         } else {
@@ -154,12 +156,8 @@ public final class Promoter {
         }
         boolean told = request.tell(postmaster.get());
         progress.accept(new ActionProgress.Promoted());
-        Cancellation over = new Cancellation();
-        background.execute(() -> new ReplayBlockers(installation).endUntil(over));
-        try {
-            return awaitProduction(postmaster.get(), told, cancellation);
-        } finally {
-            over.cancel();
+        try (ReplayBlockers.Watch watch = blockers.watch(BlockedReplay.GRACE)) {
+            return awaitProduction(postmaster.get(), told, watch, cancellation);
         }
     }
 
@@ -204,7 +202,10 @@ public final class Promoter {
     }
 
     private ActionResult awaitProduction(
-            ServerProcess postmaster, boolean alreadyTold, Cancellation cancellation) {
+            ServerProcess postmaster,
+            boolean alreadyTold,
+            ReplayBlockers.Watch watch,
+            Cancellation cancellation) {
         boolean told = alreadyTold;
         while (true) {
             if (request.isDone()) {
@@ -214,6 +215,9 @@ public final class Promoter {
             }
             if (!postmaster.alive()) {
                 return new ActionResult.Failed("PostgreSQL exited during promotion");
+            }
+            if (watch.failure().isPresent()) {
+                return new ActionResult.Failed(watch.failure().get());
             }
             told = told || request.tell(postmaster);
             overrides.failoverSlots().stopWorker(postmaster);

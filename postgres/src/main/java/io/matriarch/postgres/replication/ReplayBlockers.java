@@ -1,136 +1,213 @@
 package io.matriarch.postgres.replication;
 
-import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.replication.BlockedReplay;
+import io.matriarch.engine.replication.ReplayConflict;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the sessions that hold up the WAL replay of a promotion. PostgreSQL would wait for them for
- * {@code max_standby_streaming_delay}, and reads no new value of that parameter while it waits.
+ * Keeps readers from holding up the WAL replay that a promotion needs. PostgreSQL resolves the
+ * conflicts itself, by {@link StandbyDelayOverride}. But it reads no new setting while it waits, so
+ * the sessions of the first conflict are ended here, as {@link BlockedReplay} decides.
  */
-final class ReplayBlockers {
+public final class ReplayBlockers {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayBlockers.class);
+    private static final Duration REPORT_AFTER = Duration.ofSeconds(5);
+    private static final String TIMED_OUT = "57014";
+    private static final Duration RETRY = Duration.ofMillis(250);
+    private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(5);
 
-    /** Most promotions end before this, and need no login. Short queries can finish meanwhile. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
-
-    private static final Duration POLL = Duration.ofMillis(50);
-
-    /** Replay needs up to a second to notice that a snapshot is gone. */
-    private static final Duration SNAPSHOT_RECHECK = Duration.ofMillis(1100);
-
-    private static final String STARTUP =
-            """
-            SELECT pid, pg_last_wal_replay_lsn()::text, concat_ws(' ', wait_event_type, wait_event)
-            FROM pg_stat_activity WHERE backend_type = 'startup'
-            """;
-
-    private static final String TERMINATE =
-            """
-            WITH blockers AS MATERIALIZED (
-              SELECT * FROM pg_stat_activity
-              WHERE datid IS NOT NULL AND pid <> pg_backend_pid() AND %%s)
-            SELECT format('process %%%%s (user "%%%%s", application "%%%%s")', pid, %s, application_name)
-            FROM blockers WHERE pg_terminate_backend(pid)
-            """
-                    .formatted(Sql.sendable("usename"));
-
-    private static final String HOLDS_WANTED_LOCK =
-            """
-            pid IN (SELECT held.pid FROM pg_locks held JOIN pg_locks wanted USING (database, relation)
-                    WHERE held.granted AND NOT wanted.granted AND wanted.pid = %d)
-            """;
-
-    private static final String OLDEST_SNAPSHOT =
-            "backend_xmin IS NOT NULL ORDER BY age(backend_xmin) DESC LIMIT 1";
-
-    /** No view shows who has pinned a page. Those who have locked its relation come first. */
-    private static final String MAY_PIN_PAGE =
-            """
-            backend_xmin IS NOT NULL AND %1$s AND pid IN (SELECT pid FROM pg_locks WHERE relation IS NOT NULL)
-            ORDER BY pid IN (SELECT pid FROM pg_locks WHERE relation = %2$d) DESC, xact_start
-            LIMIT 1
-            """;
+    /** Two polls find any conflict: the first has the position, and the second the sessions. */
+    private static final int POLLS_TO_FIND_CONFLICT = 2;
 
     private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final RecoveryProcesses processes;
+    private final Executor background;
 
-    ReplayBlockers(Supplier<Installation> installation) {
+    public ReplayBlockers(
+            Supplier<Installation> installation, PostmasterTracker tracker, Executor background) {
         this.installation = installation;
+        this.tracker = tracker;
+        this.processes = new RecoveryProcesses(tracker);
+        this.background = background;
     }
 
-    /** Returns when the promotion is over, which the caller tells by cancelling. */
-    void endUntil(Cancellation promotionOver) {
-        while (promotionOver.pause(GRACE)) {
-            try (Connection server = Sql.monitor(installation.get().login())) {
-                watch(server, promotionOver);
-            } catch (SQLException e) {
-                LOG.debug(
-                        "could not look for sessions that block WAL replay: {}", SqlErrors.text(e));
-            }
-        }
+    /** Ends blocking sessions in the background, from {@code grace} on until it is closed. */
+    Watch watch(Duration grace) {
+        Watch watch = new Watch();
+        background.execute(() -> watch.run(grace));
+        return watch;
     }
 
-    private void watch(Connection server, Cancellation promotionOver) throws SQLException {
-        Optional<Lsn> before = Optional.empty();
-        Optional<ReplayedRecord> record = Optional.empty();
-        do {
-            try (Statement statement = server.createStatement();
-                    ResultSet row = statement.executeQuery(STARTUP)) {
-                if (!row.next()) {
+    /** For a standby that must fetch WAL: it starts no WAL receiver while its replay is blocked. */
+    void unblock(Cancellation cancellation) {
+        long deadline = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
+        try (Watch watch = watch(Duration.ZERO)) {
+            while (watch.pollsWithoutConflict < POLLS_TO_FIND_CONFLICT
+                    && System.nanoTime() - deadline < 0) {
+                if (!cancellation.tick()) {
                     return;
                 }
-                Lsn position = Lsn.parse(row.getString(2));
-                if (before.equals(Optional.of(position))) {
-                    record =
-                            record.or(
-                                    () ->
-                                            Optional.of(
-                                                    ReplayedRecord.at(
-                                                            installation.get(), position)));
-                    String condition = blockers(row.getInt(1), row.getString(3), record.get());
-                    terminate(server, condition);
-                    if (condition.endsWith(OLDEST_SNAPSHOT)) {
-                        promotionOver.pause(SNAPSHOT_RECHECK);
-                    }
-                } else {
-                    record = Optional.empty();
-                }
-                before = Optional.of(position);
             }
-        } while (promotionOver.pause(POLL));
-    }
-
-    /** The condition on pg_stat_activity, by what the startup process waits for. */
-    private static String blockers(int startup, String wait, ReplayedRecord record) {
-        String inDatabase = record.database() == 0 ? "true" : "datid = " + record.database();
-        if (wait.startsWith("Lock ")) {
-            return HOLDS_WANTED_LOCK.formatted(startup);
-        } else if (wait.startsWith("Buffer")) {
-            return MAY_PIN_PAGE.formatted(inDatabase, record.fileNumber());
-        } else if (wait.endsWith("ConflictTablespace")) {
-            // PostgreSQL waits for all transactions, because any may have temporary files there.
-            return "xact_start IS NOT NULL";
-        } else if (record.horizon() != 0) { // Version 12 has no wait event for this.
-            return "%s AND age(backend_xmin) >= age('%d'::xid)"
-                    .formatted(inDatabase, record.horizon());
         }
-        return wait.endsWith("ConflictSnapshot") ? inDatabase + " AND " + OLDEST_SNAPSHOT : "false";
     }
 
-    private static void terminate(Connection server, String condition) throws SQLException {
-        for (String session : Sql.column(server, TERMINATE.formatted(condition))) {
-            LOG.warn("terminated {}, because it blocked WAL replay during the promotion", session);
+    /** Also for the settings that a killed daemon has left behind. */
+    void restoreSettings() {
+        if (StandbyDelayOverride.remove(installation.get())) {
+            tracker.postmaster().ifPresent(postmaster -> signal("HUP", postmaster.pid()));
+        }
+    }
+
+    private boolean signal(String name, long pid) {
+        return installation.get().commands().signal(name, pid);
+    }
+
+    /** One period in which replay has priority over readers. */
+    final class Watch implements AutoCloseable {
+        private final Cancellation closed = new Cancellation();
+        private final BlockedReplay decisions = new BlockedReplay();
+        private final Set<String> logged = new HashSet<>();
+        private final long begun = System.nanoTime();
+        private List<Long> commands = List.of();
+        private long commandsSince;
+        private boolean overridden;
+        private volatile int pollsWithoutConflict;
+        private volatile Optional<String> failure = Optional.empty();
+
+        /** Why replay cannot continue until the server is stopped. */
+        Optional<String> failure() {
+            return failure;
+        }
+
+        @Override
+        public synchronized void close() {
+            closed.cancel();
+            if (overridden) {
+                restoreSettings();
+            }
+        }
+
+        private void run(Duration grace) {
+            for (Duration pause = grace; closed.pause(pause); pause = RETRY) {
+                try (Connection server = Sql.monitor(installation.get().login())) {
+                    StandbySessions sessions = new StandbySessions(installation.get(), server);
+                    do {
+                        Optional<ReplayConflict> conflict = sessions.read();
+                        if (conflict.isPresent() && !closed.cancelled()) {
+                            act(decisions.next(System.nanoTime(), conflict.get()), sessions);
+                        }
+                        reportHangingCommand();
+                    } while (closed.pause(BlockedReplay.POLL));
+                } catch (SQLException e) {
+                    actWithoutSql(e);
+                }
+            }
+        }
+
+        private void act(BlockedReplay.Decision decision, StandbySessions sessions)
+                throws SQLException {
+            pollsWithoutConflict = decision.blocked() ? 0 : pollsWithoutConflict + 1;
+            if (decision.blocked()) {
+                overrideDelays();
+            }
+            for (BlockedReplay.Action action : BlockedReplay.Action.values()) {
+                String message =
+                        switch (action) {
+                            case TERMINATE -> "terminated %s, because it blocked";
+                            case TERMINATE_SUSPECT -> "terminated %s, because it may have blocked";
+                            case CANCEL_SUSPECT ->
+                                    "canceled the query of %s, because it may have blocked";
+                        };
+                for (String session : sessions.send(action, decision.signals())) {
+                    warnOnce(message.formatted(session) + " WAL replay during the promotion");
+                }
+            }
+            decision.unresponsive().ifPresent(this::fail);
+        }
+
+        private void fail(ReplayConflict.SessionId session) {
+            failure =
+                    Optional.of(
+                            "process %d blocks WAL replay and did not exit within %d s"
+                                    .formatted(
+                                            session.pid(), BlockedReplay.EXIT_LIMIT.toSeconds()));
+        }
+
+        /**
+         * The signal also ends the sleep of up to 1 s between PostgreSQL's checks of a conflict.
+         */
+        private synchronized void overrideDelays() {
+            if (closed.cancelled()) {
+                return;
+            }
+            if (!overridden) {
+                overridden = true;
+                StandbyDelayOverride.add(installation.get());
+            }
+            processes.startup().forEach(pid -> signal("HUP", pid));
+        }
+
+        /** If replay waits for a lock on a system catalog, the daemon's session waits behind it. */
+        private void actWithoutSql(SQLException cause) {
+            // PostgreSQL can cancel the daemon's query like any other. The retry will then work.
+            boolean unreachable =
+                    (Sql.connectionLost(cause) || TIMED_OUT.equals(cause.getSQLState()))
+                            && !closed.cancelled();
+            List<Long> holders = unreachable ? processes.possibleLockHolders() : List.of();
+            if (!holders.isEmpty()) {
+                overrideDelays();
+            }
+            for (long pid : holders) {
+                if (signal("TERM", pid)) {
+                    warnOnce(
+                            "terminated process "
+                                    + pid
+                                    + ", because it may have blocked logins and WAL replay during the promotion");
+                }
+            }
+            String message =
+                    "could not look for sessions that block WAL replay: " + SqlErrors.text(cause);
+            if (System.nanoTime() - begun >= REPORT_AFTER.toNanos() && !closed.cancelled()) {
+                warnOnce(message);
+            } else {
+                LOG.debug("{}", message);
+            }
+        }
+
+        /** The command is not killed: the archive may have commits that this standby lacks. */
+        private void reportHangingCommand() {
+            List<Long> running = processes.commands();
+            if (!running.equals(commands)) {
+                commands = running;
+                commandsSince = System.nanoTime();
+            } else if (!running.isEmpty()
+                    && System.nanoTime() - commandsSince >= REPORT_AFTER.toNanos()) {
+                warnOnce(
+                        "the promotion has waited %d s for restore_command or recovery_end_command (process %d); check what that command waits for, and give it a timeout"
+                                .formatted(REPORT_AFTER.toSeconds(), running.get(0)));
+            }
+        }
+
+        private void warnOnce(String message) {
+            if (logged.add(message)) {
+                LOG.warn("{}", message);
+            }
         }
     }
 }

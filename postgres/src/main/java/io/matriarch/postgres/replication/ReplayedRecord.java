@@ -1,6 +1,7 @@
 package io.matriarch.postgres.replication;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.replication.ReplayConflict.Kind;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
@@ -22,10 +23,16 @@ import org.slf4j.LoggerFactory;
  * @param database the OID; also 0 for a shared catalog
  * @param fileNumber of the relation, which is its OID until the relation is rewritten
  * @param horizon the record removes rows that a snapshot up to this transaction ID still needs
+ * @param dropConflict for the removal of a database or tablespace, where no wait event may show it
  */
-record ReplayedRecord(long database, long fileNumber, long horizon) {
+record ReplayedRecord(
+        long tablespace, long database, long fileNumber, long horizon, Kind dropConflict) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayedRecord.class);
-    private static final Pattern RELATION = Pattern.compile("rel:? \\d+/(\\d+)/(\\d+)");
+    private static final Pattern RELATION = Pattern.compile("rel:? (\\d+)/(\\d+)/(\\d+)");
+    private static final Pattern DROP_DATABASE =
+            Pattern.compile("rmgr: Database .* DROP dir \\d+/(\\d+)");
+    private static final Pattern DROP_TABLESPACE =
+            Pattern.compile("rmgr: Tablespace .* DROP (\\d+)");
 
     /** Its name depends on the version and on the kind of record. An epoch can precede it. */
     private static final Pattern HORIZON =
@@ -68,10 +75,16 @@ record ReplayedRecord(long database, long fileNumber, long horizon) {
     }
 
     static ReplayedRecord parse(String waldump) {
+        long dropped = number(DROP_DATABASE, 1, waldump);
+        if (dropped != 0) {
+            return new ReplayedRecord(0, dropped, 0, 0, Kind.DATABASE);
+        }
         return new ReplayedRecord(
                 number(RELATION, 1, waldump),
                 number(RELATION, 2, waldump),
-                number(HORIZON, 1, waldump));
+                number(RELATION, 3, waldump),
+                number(HORIZON, 1, waldump),
+                DROP_TABLESPACE.matcher(waldump).find() ? Kind.TABLESPACE : Kind.UNKNOWN);
     }
 
     private static long number(Pattern pattern, int group, String text) {

@@ -41,14 +41,20 @@ public final class SiteCatchUp {
 
     private final Supplier<Installation> installation;
     private final Follower follower;
+    private final ReplayBlockers blockers;
     private final Executor threads;
 
     /**
      * @param threads on which all are asked at one time
      */
-    public SiteCatchUp(Supplier<Installation> installation, Follower follower, Executor threads) {
+    public SiteCatchUp(
+            Supplier<Installation> installation,
+            Follower follower,
+            ReplayBlockers blockers,
+            Executor threads) {
         this.installation = installation;
         this.follower = follower;
+        this.blockers = blockers;
         this.threads = threads;
     }
 
@@ -114,6 +120,7 @@ public final class SiteCatchUp {
                 return turned;
             }
         }
+        blockers.unblock(cancellation);
         return new ActionResult.Behind(
                 "%s in the primary cluster is at %s on timeline %d, this member at %s on"
                                 .formatted(

@@ -38,6 +38,7 @@ public final class WalFetcher {
     private final Supplier<Installation> installation;
     private final MemberFiles memberFiles;
     private final Follower follower;
+    private final ReplayBlockers blockers;
     private final WalInstaller installer;
     private final Supplier<Optional<PostgresStatus>> observer;
     private Optional<WalDownload> download = Optional.empty();
@@ -49,11 +50,13 @@ public final class WalFetcher {
             Supplier<Installation> installation,
             MemberFiles memberFiles,
             Follower follower,
+            ReplayBlockers blockers,
             WalInstaller installer,
             Supplier<Optional<PostgresStatus>> observer) {
         this.installation = installation;
         this.memberFiles = memberFiles;
         this.follower = follower;
+        this.blockers = blockers;
         this.installer = installer;
         this.observer = observer;
     }
@@ -110,6 +113,9 @@ public final class WalFetcher {
             ActionResult pointed = streamFrom(source, cancellation);
             if (!pointed.succeeded()) {
                 return pointed.describe();
+            }
+            if (local.end().after(status.get().replayed())) {
+                blockers.unblock(cancellation);
             }
             if (!await(target, cancellation).equals(Optional.of(local))
                     || cancellation.cancelled()) {
