@@ -18,7 +18,7 @@ import java.util.Set;
 final class World implements Ticker {
     /** What is still judged once the run is set back. The last three only report on the run. */
     private static final Set<String> AFTER_SETBACK =
-            Set.of("S3", "S5", "S6", "S7", "S8", "P1", "P9", "P10", "SCENARIO", "X0");
+            Set.of("S3", "S5", "S6", "S7", "S8", "P1", "P9", "P10", "P14", "SCENARIO", "X0");
 
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private final long seed;

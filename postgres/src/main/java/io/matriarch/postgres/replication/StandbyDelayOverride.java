@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StandbyDelayOverride {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyDelayOverride.class);
-    private static final String LINES =
+    static final String LINES =
             """
 
             # Matriarch removes these two settings at the end of the promotion.

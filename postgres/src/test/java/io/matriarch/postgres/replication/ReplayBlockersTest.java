@@ -9,12 +9,14 @@ import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
 import io.matriarch.postgres.sql.Sql;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,19 +91,22 @@ class ReplayBlockersTest {
                     assertThat(Sql.column(kept, "SELECT 1")).containsExactly("1");
                 }
             }
+            theNextDaemonRemovesTheTemporarySettings(b);
         }
     }
 
-    /** Replay must invalidate the slot, and its WAL sender cannot report that to the consumer. */
+    /**
+     * Replay must invalidate the slot, and its WAL sender ignores SIGTERM while it reports that.
+     */
     @Test
-    void aLogicalConsumerThatDoesNotReadIsTerminated() throws Exception {
+    void aLogicalConsumerThatDoesNotReadFailsOnlyTheFirstAttempt() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
             a.parameters.put("wal_level", "logical");
             b.parameters.putAll(Map.of("wal_level", "logical", "wal_sender_timeout", "0"));
             a.reopen();
             a.bootstrap();
-            assumeTrue(a.major() >= 16, "needs PostgreSQL 16 or later");
+            assumeTrue(a.major() >= 16, "this version cannot decode on a standby");
             a.sql("CREATE TABLE t (v text); CREATE PUBLICATION p FOR TABLE t");
             Standbys.cloneFrom(a, b);
             FutureTask<String> slot =
@@ -128,11 +133,22 @@ class ReplayBlockersTest {
                 Standbys.awaitReceived(a, b);
                 awaitEvent(b, "ReplicationSlotDrop");
 
+                assertThat(b.run(new PostgresAction.Promote(0)).describe())
+                        .contains("did not exit");
+                Standbys.start(b, Optional.empty());
                 b.mustRun(new PostgresAction.Promote(0));
 
                 assertThat(b.sql("SELECT count(*) FROM last")).isEqualTo("0");
             }
         }
+    }
+
+    private static void theNextDaemonRemovesTheTemporarySettings(Node node) throws Exception {
+        Path file = node.data().resolve("postgresql.auto.conf");
+        String before = Files.readString(file);
+        Files.writeString(file, before + StandbyDelayOverride.LINES);
+        node.reopen();
+        assertThat(file).hasContent(before);
     }
 
     private static void awaitEvent(Node node, String event) {
