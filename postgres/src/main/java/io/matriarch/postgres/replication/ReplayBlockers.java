@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplayBlockers {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayBlockers.class);
     private static final Duration REPORT_AFTER = Duration.ofSeconds(5);
-    private static final String TIMED_OUT = "57014";
+    private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofMillis(250);
     private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(5);
 
@@ -105,9 +105,11 @@ public final class ReplayBlockers {
 
         private void run(Duration grace) {
             for (Duration pause = grace; closed.pause(pause); pause = RETRY) {
+                long attempt = System.nanoTime();
                 try (Connection server = Sql.monitor(installation.get().login())) {
                     StandbySessions sessions = new StandbySessions(installation.get(), server);
                     do {
+                        attempt = System.nanoTime();
                         Optional<ReplayConflict> conflict = sessions.read();
                         if (conflict.isPresent() && !closed.cancelled()) {
                             act(decisions.next(System.nanoTime(), conflict.get()), sessions);
@@ -115,7 +117,7 @@ public final class ReplayBlockers {
                         reportHangingCommand();
                     } while (closed.pause(BlockedReplay.POLL));
                 } catch (SQLException e) {
-                    actWithoutSql(e);
+                    actWithoutSql(e, Duration.ofNanos(System.nanoTime() - attempt));
                 }
             }
         }
@@ -134,9 +136,13 @@ public final class ReplayBlockers {
                             case CANCEL_SUSPECT ->
                                     "canceled the query of %s, because it may have blocked";
                         };
-                for (String session : sessions.send(action, decision.signals())) {
-                    warnOnce(message.formatted(session) + " WAL replay during the promotion");
-                }
+                sessions.send(
+                        action,
+                        decision.signals(),
+                        session ->
+                                warnOnce(
+                                        message.formatted(session)
+                                                + " WAL replay during the promotion"));
             }
             decision.unresponsive().ifPresent(this::fail);
         }
@@ -164,12 +170,10 @@ public final class ReplayBlockers {
         }
 
         /** If replay waits for a lock on a system catalog, the daemon's session waits behind it. */
-        private void actWithoutSql(SQLException cause) {
+        private void actWithoutSql(SQLException cause, Duration waited) {
             // PostgreSQL can cancel the daemon's query like any other. The retry will then work.
-            boolean unreachable =
-                    (Sql.connectionLost(cause) || TIMED_OUT.equals(cause.getSQLState()))
-                            && !closed.cancelled();
-            List<Long> holders = unreachable ? processes.possibleLockHolders() : List.of();
+            boolean timedOut = waited.compareTo(STATEMENT_TIMEOUT) >= 0 && !closed.cancelled();
+            List<Long> holders = timedOut ? processes.possibleLockHolders() : List.of();
             if (!holders.isEmpty()) {
                 overrideDelays();
             }

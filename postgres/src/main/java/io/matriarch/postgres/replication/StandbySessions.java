@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /** The SQL of {@link BlockedReplay}: reads its facts, and sends its signals. */
 final class StandbySessions {
     private static final Logger LOG = LoggerFactory.getLogger(StandbySessions.class);
+
+    private static final String RECOVERY_CONFLICT = "40001";
 
     private static final String STARTUP =
             """
@@ -56,7 +59,7 @@ final class StandbySessions {
               SELECT * FROM %s
               WHERE concat(pid, ' ', vxid) IN (%s) AND pg_last_wal_replay_lsn() = '%s')
             SELECT format('process %%s (user "%%s", application "%%s")', pid, %s, application_name)
-            FROM chosen WHERE %s(pid)
+            FROM chosen WHERE
             """;
 
     private final Installation installation;
@@ -166,9 +169,10 @@ final class StandbySessions {
     /**
      * Sends the signals of one kind, unless replay or the session has moved on since {@link #read}.
      *
-     * @return a description of each signaled session
+     * @param sent gets a description of each signaled session
      */
-    List<String> send(BlockedReplay.Action action, List<BlockedReplay.Signal> signals)
+    void send(
+            BlockedReplay.Action action, List<BlockedReplay.Signal> signals, Consumer<String> sent)
             throws SQLException {
         String chosen =
                 signals.stream()
@@ -181,19 +185,28 @@ final class StandbySessions {
                                                         + it.session().transaction()))
                         .collect(Collectors.joining(", "));
         if (chosen.isEmpty()) {
-            return List.of();
+            return;
         }
         String function =
                 action == BlockedReplay.Action.CANCEL_SUSPECT
                         ? "pg_cancel_backend"
                         : "pg_terminate_backend";
-        return Sql.column(
-                server,
+        String query =
                 SIGNAL.formatted(
                         WITH_TRANSACTIONS.formatted("false"),
                         chosen,
                         position,
-                        Sql.sendable("usename"),
-                        function));
+                        Sql.sendable("usename"));
+        List<String> intended = Sql.column(server, query + "true");
+        try {
+            Sql.column(server, query + function + "(pid)").forEach(sent);
+        } catch (SQLException e) {
+            // The signal has let replay continue, and its next conflict has canceled this very
+            // query.
+            if (RECOVERY_CONFLICT.equals(e.getSQLState())) {
+                intended.forEach(sent);
+            }
+            throw e;
+        }
     }
 }

@@ -72,11 +72,8 @@ class ReplayBlockersTest {
                 b.mustRun(new PostgresAction.Promote(0));
 
                 assertThat(b.sql("SELECT count(*) FROM locked")).isEqualTo("1");
-                assertThat(
-                                log.lines().stream()
-                                        .filter(it -> it.contains("terminated"))
-                                        .findFirst()
-                                        .orElseThrow())
+                Standbys.eventually().until(() -> !log.lines().isEmpty());
+                assertThat(log.lines().get(0))
                         .as("the reader of another table is not suspected of the pin")
                         .contains("process " + pinHolder)
                         .doesNotContain("process " + snapshotHolder);
