@@ -6,6 +6,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.Settings;
@@ -54,6 +55,13 @@ final class FakeMember implements MemberControl {
     volatile Optional<MemberReport> report = Optional.empty();
 
     volatile PoolerControl poolers = PoolerControl.NONE;
+
+    volatile List<Problem> problems = List.of();
+
+    @Override
+    public List<Problem> problems() {
+        return problems;
+    }
 
     @Override
     public PoolerControl poolers() {

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.CopyProgress;
@@ -105,7 +106,7 @@ final class SampleStates {
     private static MemberReport report(
             Api api, Map<String, Object> config, boolean leader, LocalState local) {
         Map<String, Object> conditions =
-                Map.of("role", "replica", "postgres_version", "17.2", "timeout", 60L);
+                Json.object("{\"role\":\"replica\",\"postgres_version\":\"17.2\",\"timeout\":60}");
         return new MemberReport(
                 "pg2",
                 "demo",
@@ -134,13 +135,11 @@ final class SampleStates {
 
     private static LocalState running(Role role) {
         Map<String, Object> sender =
-                Map.of(
-                        "usename", "replicator",
-                        "application_name", "pg3",
-                        "client_addr", "127.0.0.1",
-                        "state", "streaming",
-                        "sync_state", "async",
-                        "sync_priority", 0);
+                Json.object(
+"""
+{"usename": "replicator", "application_name": "pg3", "client_addr": "127.0.0.1",
+ "state": "streaming", "sync_state": "async", "sync_priority": 0}
+""");
         PostgresStatus status =
                 new PostgresStatus(
                         true,
@@ -222,6 +221,34 @@ final class SampleStates {
         insight.rehearsal.complete(
                 new Rehearsal(true, "what", OptionalLong.of(0), "nothing", members));
         insight.changes = List.of(promotion());
+    }
+
+    /** Sets an explanation and a dry run without any optional field. */
+    static void explainLittle(FakeInsight insight, Optional<Explanation.Leadership> leader) {
+        OptionalLong unknown = OptionalLong.empty();
+        var members =
+                List.of(
+                        new Explanation.Prospect(
+                                "pg2",
+                                true,
+                                unknown,
+                                0,
+                                List.of(Reason.of("why")),
+                                Optional.empty()));
+        insight.explanation.complete(
+                new Explanation(
+                        "demo",
+                        "pg1",
+                        Optional.empty(),
+                        false,
+                        true,
+                        List.of(),
+                        leader,
+                        members,
+                        new Explanation.Succession(List.of(), unknown, Duration.ZERO, ""),
+                        "",
+                        leader.map(any -> new SiteLosses(List.of(), ""))));
+        insight.rehearsal.complete(new Rehearsal(false, "what", unknown, "", List.of()));
     }
 
     private static RoleChange promotion() {
