@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.load.ConfigLoader;
-import io.matriarch.engine.rest.CertificateCheck;
+import io.matriarch.engine.tls.CertificateCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,21 +1,22 @@
 package io.matriarch.cli;
 
 import com.sun.net.httpserver.HttpServer;
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.GlobalOptions;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.MemberSnapshots;
-import io.matriarch.cli.client.RestMemberApi;
 import io.matriarch.cli.client.RoutedMember;
 import io.matriarch.cli.client.Sessions;
 import io.matriarch.cli.client.StoreAccess;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Console;
+import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.conformance.memory.MemoryDcsProvider;
 import io.matriarch.conformance.memory.MemoryGate;
 import io.matriarch.conformance.memory.MemoryStore;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.model.Member;
@@ -80,7 +81,7 @@ final class CtlRun implements AutoCloseable {
     /** Whether the output goes to a terminal. */
     boolean terminal;
 
-    private final Map<String, ApiAnswer> answers = new HashMap<>();
+    private final Map<String, RestResponse> answers = new HashMap<>();
     private final List<String> addresses = new ArrayList<>();
     private final HttpServer server;
     private String name = "patronictl";
@@ -99,7 +100,8 @@ final class CtlRun implements AutoCloseable {
                                     StandardCharsets.UTF_8);
                     String line = exchange.getRequestMethod() + " " + exchange.getRequestURI();
                     requests.add((line + " " + body).strip());
-                    ApiAnswer answer = answers.getOrDefault(line, new ApiAnswer(404, "unexpected"));
+                    RestResponse answer =
+                            answers.getOrDefault(line, new RestResponse(404, "unexpected"));
                     byte[] bytes = answer.body().getBytes(StandardCharsets.UTF_8);
                     exchange.sendResponseHeaders(answer.status(), bytes.length);
                     exchange.getResponseBody().write(bytes);
@@ -161,7 +163,7 @@ final class CtlRun implements AutoCloseable {
     }
 
     CtlRun answers(String request, int status, String body) {
-        answers.put(request, new ApiAnswer(status, body));
+        answers.put(request, new RestResponse(status, body));
         return this;
     }
 
@@ -254,18 +256,19 @@ final class CtlRun implements AutoCloseable {
     /** The stub server always responds, so the tool's timeouts could only fail a slow run. */
     private record PatientApi(MemberApi api) implements MemberApi {
         @Override
-        public ApiAnswer send(
+        public RestResponse send(
                 Member member,
                 String method,
                 String path,
                 Optional<Map<String, Object>> body,
                 Duration limit)
-                throws ApiException {
+                throws NoResponseException {
             return api.send(member, method, path, body, LIMIT);
         }
 
         @Override
-        public ApiAnswer get(String url, String path, Duration limit) throws ApiException {
+        public RestResponse get(String url, String path, Duration limit)
+                throws NoResponseException {
             return api.get(url, path, LIMIT);
         }
     }
@@ -276,7 +279,7 @@ final class CtlRun implements AutoCloseable {
             String opened = cluster.orElse("demo");
             MemberApi api =
                     new PatientApi(
-                            new RestMemberApi(
+                            RestClient.ofOperator(
                                     new CtlConfig(
                                             false,
                                             Optional.empty(),
@@ -284,7 +287,8 @@ final class CtlRun implements AutoCloseable {
                                             Optional.empty(),
                                             Optional.empty(),
                                             Optional.of("admin"),
-                                            Optional.of("secret"))));
+                                            Optional.of("secret")),
+                                    CtlError::new));
             return new CtlSession(
                     opened,
                     ignored -> openStore(opened),

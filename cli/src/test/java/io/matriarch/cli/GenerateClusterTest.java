@@ -8,7 +8,7 @@ import io.matriarch.conformance.server.Programs;
 import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.load.ConfigCheck;
 import io.matriarch.engine.config.load.ConfigLoader;
-import io.matriarch.engine.rest.CertificateCheck;
+import io.matriarch.engine.tls.CertificateCheck;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.cli.client.ApiAnswer;
 import io.matriarch.cli.client.ClusterPicture;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.RetainedConfig;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.Member;
 import java.io.IOException;
@@ -21,7 +21,7 @@ class RetainedConfigTest {
 
     private record Members(Map<String, String> documents) implements MemberApi {
         @Override
-        public ApiAnswer send(
+        public RestResponse send(
                 Member member,
                 String method,
                 String path,
@@ -31,8 +31,8 @@ class RetainedConfigTest {
         }
 
         @Override
-        public ApiAnswer get(String member, String path, Duration limit) {
-            return new ApiAnswer(200, documents.get(member));
+        public RestResponse get(String member, String path, Duration limit) {
+            return new RestResponse(200, documents.get(member));
         }
     }
 

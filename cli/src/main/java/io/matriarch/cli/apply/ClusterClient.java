@@ -1,7 +1,5 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.ConfiguredSessions;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.GlobalOptions;
@@ -10,6 +8,8 @@ import io.matriarch.cli.client.Sessions;
 import io.matriarch.cli.maintenance.ClusterHealth;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
@@ -164,7 +164,7 @@ final class ClusterClient implements AutoCloseable {
     /** Returns why the node has not accepted the request. */
     Optional<String> send(Identity node, String method, String path, Map<String, Object> body) {
         try {
-            ApiAnswer response =
+            RestResponse response =
                     session.api()
                             .send(
                                     member(node),
@@ -181,7 +181,7 @@ final class ClusterClient implements AutoCloseable {
                     : Optional.of(
                             "%s responds with %d: %s"
                                     .formatted(node.name(), response.status(), reason));
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             return Optional.of(node.name() + " does not respond: " + e.getMessage());
         }
     }

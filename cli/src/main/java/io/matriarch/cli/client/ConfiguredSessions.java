@@ -2,6 +2,8 @@ package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.LocalConfig;
@@ -73,7 +75,8 @@ public final class ConfiguredSessions implements Sessions {
     public CtlSession open(GlobalOptions options, Optional<String> cluster) {
         LocalConfig config = withoutStore(options, cluster);
         MemberApi api =
-                new RestMemberApi(options.insecure() ? insecure(config.ctl()) : config.ctl());
+                RestClient.ofOperator(
+                        options.insecure() ? insecure(config.ctl()) : config.ctl(), CtlError::new);
         return new CtlSession(
                 config.scope().name(),
                 budget -> openStore(load(options, cluster), budget),

@@ -4,6 +4,7 @@ import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Format;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.spi.DcsException;

@@ -2,6 +2,9 @@ package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.ProblemCodec;
 import io.matriarch.engine.model.ClusterView;
@@ -57,13 +60,11 @@ public final class MemberInsight {
 
     private Optional<List<Problem>> problemsOf(Member member) {
         try {
-            ApiAnswer answer =
-                    session.api()
-                            .send(member, "GET", "/problems", Optional.empty(), MemberApi.SHORT);
+            RestResponse answer = session.api().get(member, "/problems", MemberApi.SHORT);
             return object(answer.body())
                     .filter(document -> document.containsKey(ProblemCodec.KEY))
                     .map(ProblemCodec::read);
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             // The member that responds reports this one as unreachable.
             return Optional.empty();
         }
@@ -83,7 +84,7 @@ public final class MemberInsight {
             Optional<Map<String, Object>> body,
             String sign) {
         try {
-            ApiAnswer answer = session.api().send(member, method, path, body, MemberApi.SHORT);
+            RestResponse answer = session.api().send(member, method, path, body, MemberApi.SHORT);
             Optional<Map<String, Object>> told =
                     object(answer.body()).filter(document -> document.containsKey(sign));
             if (told.isEmpty()) {
@@ -91,14 +92,14 @@ public final class MemberInsight {
                 RefusedLogin.explain(console, answer);
             }
             return told;
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             console.errorLine(member.name() + ": no response: " + e.getMessage());
             return Optional.empty();
         }
     }
 
     /** Every path is a health check to daemons that do not know it, and no change is one. */
-    private static String refusal(ApiAnswer answer) {
+    private static String refusal(RestResponse answer) {
         boolean unknown = answer.status() == 501 || object(answer.body()).isPresent();
         return unknown
                 ? "its daemon does not support this request"

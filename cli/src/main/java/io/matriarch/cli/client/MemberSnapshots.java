@@ -1,6 +1,9 @@
 package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
@@ -138,14 +141,14 @@ public final class MemberSnapshots {
     private Optional<Told> ask(String address) {
         failures.remove(address);
         try {
-            ApiAnswer answer = api.get(address, "/snapshot", PATIENCE);
+            RestResponse answer = api.get(address, "/snapshot", PATIENCE);
             if (answer.status() == 503) {
                 return savedMembers(address);
             }
             return SnapshotDocument.read(Json.object(answer.body()))
                     .filter(document -> document.path().equals(path))
                     .map(document -> new Told(address, document));
-        } catch (ApiException | IllegalArgumentException | CtlError e) {
+        } catch (NoResponseException | IllegalArgumentException | CtlError e) {
             // Out of reach, or of a kind that has no such answer: the store is asked instead.
             failures.put(address, ErrorText.of(e));
             return Optional.empty();
@@ -153,7 +156,7 @@ public final class MemberSnapshots {
     }
 
     /** A member that has started without the DCS knows the other members from its saved term. */
-    private Optional<Told> savedMembers(String address) throws ApiException {
+    private Optional<Told> savedMembers(String address) throws NoResponseException {
         String status = api.get(address, "/patroni", PATIENCE).body();
         Optional<ElectionReport> report =
                 ClusterCodec.peerStatus(status)

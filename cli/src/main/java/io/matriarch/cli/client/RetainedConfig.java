@@ -1,6 +1,9 @@
 package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Member;
@@ -59,17 +62,11 @@ public record RetainedConfig(String member, Map<String, Object> document) {
 
     private static Optional<RetainedConfig> ask(Member member, MemberApi api) {
         try {
-            ApiAnswer answer =
-                    api.send(
-                            member,
-                            "GET",
-                            "/config?retained=true",
-                            Optional.empty(),
-                            MemberApi.SHORT);
-            return answer.isGood()
+            RestResponse answer = api.get(member, "/config?retained=true", MemberApi.SHORT);
+            return answer.isSuccess()
                     ? Optional.of(new RetainedConfig(member.name(), Json.object(answer.body())))
                     : Optional.empty();
-        } catch (ApiException | IllegalArgumentException e) {
+        } catch (NoResponseException | IllegalArgumentException e) {
             // The other members decide. If none responds, the command reports the missing key.
             return Optional.empty();
         }

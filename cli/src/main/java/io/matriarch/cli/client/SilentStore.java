@@ -1,6 +1,9 @@
 package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
@@ -51,9 +54,9 @@ final class SilentStore {
 
     private static Optional<Map<String, Object>> status(Member member, MemberApi api) {
         try {
-            ApiAnswer answer = api.send(member, "GET", "/patroni", Optional.empty(), PATIENCE);
+            RestResponse answer = api.get(member, "/patroni", PATIENCE);
             return Optional.of(Json.object(answer.body()));
-        } catch (ApiException | IllegalArgumentException | CtlError e) {
+        } catch (NoResponseException | IllegalArgumentException | CtlError e) {
             // Shown as a member that gives no answer.
             return Optional.empty();
         }

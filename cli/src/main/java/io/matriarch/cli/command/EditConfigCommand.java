@@ -1,7 +1,5 @@
 package io.matriarch.cli.command;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.RetainedConfig;
@@ -13,6 +11,8 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.TextEditor;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.codec.InputLimits;
@@ -161,7 +161,7 @@ final class EditConfigCommand extends CtlCommand {
             return;
         }
         try {
-            ApiAnswer answer =
+            RestResponse answer =
                     session.api()
                             .send(
                                     leader.get(),
@@ -172,7 +172,7 @@ final class EditConfigCommand extends CtlCommand {
             if (answer.status() == UNUSABLE) {
                 throw new CtlError(problems(answer.text()));
             }
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             console()
                     .warn(
                             surroundings().clock(),

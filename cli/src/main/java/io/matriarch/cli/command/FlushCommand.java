@@ -1,9 +1,6 @@
 package io.matriarch.cli.command;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.RefusedLogin;
 import io.matriarch.cli.flow.MemberRequests;
 import io.matriarch.cli.flow.MemberSelection;
@@ -11,6 +8,9 @@ import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.RoleChoice;
 import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.spi.Guard;
@@ -99,7 +99,7 @@ final class FlushCommand extends CtlCommand {
         }
         for (Member member : view.leaderFirst()) {
             try {
-                ApiAnswer answer =
+                RestResponse answer =
                         session.api()
                                 .send(
                                         member,
@@ -125,7 +125,7 @@ final class FlushCommand extends CtlCommand {
                                         + answer.text()
                                         + ")");
                 RefusedLogin.explain(console(), answer);
-            } catch (ApiException e) {
+            } catch (NoResponseException e) {
                 console().errorLine("Failed: member=" + member.name() + ", " + e.getMessage());
             }
         }

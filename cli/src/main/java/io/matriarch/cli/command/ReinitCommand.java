@@ -1,14 +1,14 @@
 package io.matriarch.cli.command;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.flow.MemberRequests;
 import io.matriarch.cli.flow.MemberSelection;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.MemberChoice;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.Member;
@@ -155,11 +155,9 @@ final class ReinitCommand extends CtlCommand {
     /** Empty if the member gives no usable answer, which says nothing about the base backup. */
     private Map<String, Object> status(CtlSession session, Member member) {
         try {
-            ApiAnswer answer =
-                    session.api()
-                            .send(member, "GET", "/patroni", Optional.empty(), MemberApi.SHORT);
+            RestResponse answer = session.api().get(member, "/patroni", MemberApi.SHORT);
             return Json.object(answer.body());
-        } catch (ApiException | IllegalArgumentException e) {
+        } catch (NoResponseException | IllegalArgumentException e) {
             if (options().debug()) {
                 console().trace(e);
             }

@@ -2,13 +2,13 @@ package io.matriarch.cli.command;
 
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.flow.MemberRequests;
 import io.matriarch.cli.flow.MemberSelection;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.MemberChoice;
 import io.matriarch.cli.option.RoleChoice;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.model.Member;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,7 @@
 package io.matriarch.cli.command;
 
-import io.matriarch.cli.client.ApiAnswer;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.flow.MemberRequests;
 import io.matriarch.cli.flow.MemberSelection;
 import io.matriarch.cli.maintenance.MaintenanceRunner;
@@ -16,6 +14,8 @@ import io.matriarch.cli.option.RoleChoice;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.OperatorTime;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.Member;
@@ -250,7 +250,7 @@ final class RestartCommand extends CtlCommand {
                 answer -> report(requests, member, answer));
     }
 
-    private static Verdict report(MemberRequests requests, Member member, ApiAnswer answer) {
+    private static Verdict report(MemberRequests requests, Member member, RestResponse answer) {
         return switch (answer.status()) {
             case 200 -> requests.success("restart on member " + member.name());
             case 202 -> requests.success("restart scheduled on member " + member.name());

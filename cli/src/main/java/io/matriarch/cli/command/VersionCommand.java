@@ -1,11 +1,11 @@
 package io.matriarch.cli.command;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.model.Member;
@@ -64,9 +64,7 @@ final class VersionCommand extends CtlCommand {
 
     private Line answer(CtlSession session, Member member) {
         try {
-            ApiAnswer answer =
-                    session.api()
-                            .send(member, "GET", "/patroni", Optional.empty(), MemberApi.SHORT);
+            RestResponse answer = session.api().get(member, "/patroni", MemberApi.SHORT);
             if (!answer.body().stripLeading().startsWith("{")) {
                 return failure(
                         member, "status code=" + answer.status() + ", (" + answer.text() + ")");
@@ -75,7 +73,7 @@ final class VersionCommand extends CtlCommand {
             return new Line(
                     member.name() + ": " + versions(status) + matriarchVersion(status),
                     Verdict.DONE);
-        } catch (ApiException | IllegalArgumentException e) {
+        } catch (NoResponseException | IllegalArgumentException e) {
             return failure(member, e.getMessage());
         }
     }

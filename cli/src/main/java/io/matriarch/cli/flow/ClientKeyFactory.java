@@ -1,6 +1,6 @@
 package io.matriarch.cli.flow;
 
-import io.matriarch.engine.rest.LibpqTls;
+import io.matriarch.engine.tls.LibpqTls;
 import java.util.Optional;
 import java.util.Properties;
 import org.postgresql.ssl.LibPQFactory;

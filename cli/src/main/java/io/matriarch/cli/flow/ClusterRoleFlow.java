@@ -1,10 +1,7 @@
 package io.matriarch.cli.flow;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.RefusedLogin;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Console;
@@ -13,6 +10,9 @@ import io.matriarch.cli.terminal.Format;
 import io.matriarch.cli.terminal.OperatorTime;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.view.MemberListing;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Member;
@@ -191,7 +191,7 @@ public final class ClusterRoleFlow {
                 Collections.singletonMap("standby_cluster", section.orElse(null));
         String failed = "Failed to " + turn.verb + " " + session.cluster() + " cluster: ";
         try {
-            ApiAnswer answer =
+            RestResponse answer =
                     session.api()
                             .send(leader, "PATCH", "/config", Optional.of(body), MemberApi.SHORT);
             if (answer.status() == 200) {
@@ -205,7 +205,7 @@ public final class ClusterRoleFlow {
                             + ", ("
                             + answer.text()
                             + ")");
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             if (!e.mayHaveArrived()) {
                 throw new CtlError(failed + e.getMessage(), e);
             }

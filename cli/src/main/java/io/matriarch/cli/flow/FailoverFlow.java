@@ -1,11 +1,8 @@
 package io.matriarch.cli.flow;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.GlobalOptions;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.RefusedLogin;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Console;
@@ -14,6 +11,9 @@ import io.matriarch.cli.terminal.Format;
 import io.matriarch.cli.terminal.OperatorTime;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.view.MemberListing;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
@@ -273,7 +273,7 @@ public final class FailoverFlow {
         at.ifPresent(time -> body.put("scheduled_at", IsoTime.text(time)));
         try {
             return report(send(receiver, body));
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             if (e.mayHaveArrived()) {
                 console.line(
                         capitalized() + " result unknown, details: no response, " + e.getMessage());
@@ -285,8 +285,9 @@ public final class FailoverFlow {
     }
 
     /** Servers of old versions know one of the two paths only. */
-    private ApiAnswer send(Member receiver, Map<String, Object> body) throws ApiException {
-        ApiAnswer answer =
+    private RestResponse send(Member receiver, Map<String, Object> body)
+            throws NoResponseException {
+        RestResponse answer =
                 session.api()
                         .send(receiver, "POST", "/" + action, Optional.of(body), MemberApi.LONG);
         boolean unknownPath =
@@ -298,7 +299,7 @@ public final class FailoverFlow {
                 : answer;
     }
 
-    private Verdict report(ApiAnswer answer) {
+    private Verdict report(RestResponse answer) {
         if (answer.status() == 200 || answer.status() == 202) {
             console.line(OperatorTime.stamp(surroundings.clock()) + " " + answer.text());
             printTable(session.current());
@@ -321,7 +322,7 @@ public final class FailoverFlow {
     }
 
     /** Nobody took the request: the members find it in the store. */
-    private Verdict throughStore(FailoverRequest request, ApiException cause) {
+    private Verdict throughStore(FailoverRequest request, NoResponseException cause) {
         console.errorLine(cause.getMessage());
         if (options.debug()) {
             console.trace(cause);

@@ -1,12 +1,12 @@
 package io.matriarch.cli.flow;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.GlobalOptions;
 import io.matriarch.cli.client.RefusedLogin;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
 import java.util.Map;
@@ -36,10 +36,10 @@ public final class MemberRequests {
             String path,
             Optional<Map<String, Object>> body,
             Duration limit,
-            Function<ApiAnswer, Verdict> report) {
+            Function<RestResponse, Verdict> report) {
         try {
             return report.apply(session.api().send(member, method, path, body, limit));
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             console.line(
                     "Failed: " + action + " for member " + member.name() + ", " + e.getMessage());
             if (options.debug()) {
@@ -60,7 +60,7 @@ public final class MemberRequests {
     }
 
     /** The line for an answer that needs no words of its own. */
-    public Verdict plain(String action, Member member, ApiAnswer answer) {
+    public Verdict plain(String action, Member member, RestResponse answer) {
         if (answer.status() == 200) {
             return success(action + " for member " + member.name());
         }

@@ -1,16 +1,16 @@
 package io.matriarch.cli.flow;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.RefusedLogin;
 import io.matriarch.cli.client.RetainedConfig;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.Member;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public final class PauseFlow {
         }
         RetainedConfig.of(picture, session.api())
                 .ifPresent(retained -> console.errorLine(retained.notice()));
-        ApiAnswer answer = patch(picture);
+        RestResponse answer = patch(picture);
         if (answer.status() != 200) {
             console.line(
                     "Failed: "
@@ -71,7 +71,7 @@ public final class PauseFlow {
     }
 
     /** The leader first; any other member will do. */
-    private ApiAnswer patch(ClusterPicture picture) {
+    private RestResponse patch(ClusterPicture picture) {
         Optional<Map<String, Object>> body =
                 Optional.of(Collections.singletonMap("pause", pause ? true : null));
         // Without the config key, the member writes it again from its own configuration.
@@ -82,7 +82,7 @@ public final class PauseFlow {
         for (Member member : members) {
             try {
                 return session.api().send(member, "PATCH", "/config", body, MemberApi.SHORT);
-            } catch (ApiException e) {
+            } catch (NoResponseException e) {
                 // Sending it again to another member is harmless: it asks for the same state.
                 console.errorLine(member.name() + ": " + e.getMessage());
                 if (!pause && picture.view().isLeader(member.name())) {

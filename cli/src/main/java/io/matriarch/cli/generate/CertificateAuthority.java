@@ -1,7 +1,7 @@
 package io.matriarch.cli.generate;
 
 import io.matriarch.cli.terminal.CtlError;
-import io.matriarch.engine.rest.CertificateCheck;
+import io.matriarch.engine.tls.CertificateCheck;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
 import java.io.StringWriter;

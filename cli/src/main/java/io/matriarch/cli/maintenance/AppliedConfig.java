@@ -1,11 +1,11 @@
 package io.matriarch.cli.maintenance;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.Surroundings;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.Member;
@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -67,17 +66,11 @@ public final class AppliedConfig {
         }
         try {
             // Older releases ignore the flag, and return the configuration that they have read.
-            ApiAnswer answer =
-                    session.api()
-                            .send(
-                                    member,
-                                    "GET",
-                                    "/config?applied=true",
-                                    Optional.empty(),
-                                    MemberApi.SHORT);
+            RestResponse answer =
+                    session.api().get(member, "/config?applied=true", MemberApi.SHORT);
             return answer.status() != 200
                     || !MaintenanceRunCodec.without(Json.object(answer.body())).equals(wanted);
-        } catch (ApiException | IllegalArgumentException e) {
+        } catch (NoResponseException | IllegalArgumentException e) {
             return true;
         }
     }

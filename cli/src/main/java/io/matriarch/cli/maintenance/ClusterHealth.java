@@ -1,7 +1,7 @@
 package io.matriarch.cli.maintenance;
 
 import io.matriarch.cli.client.AtOnce;
-import io.matriarch.cli.client.MemberApi;
+import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Tags;

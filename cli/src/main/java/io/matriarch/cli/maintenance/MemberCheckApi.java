@@ -1,10 +1,10 @@
 package io.matriarch.cli.maintenance;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.AtOnce;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
@@ -35,13 +35,13 @@ public record MemberCheckApi(MemberApi api) {
 
     private Map<String, Object> post(Member member, String path) {
         try {
-            ApiAnswer response = api.send(member, "POST", path, Optional.empty(), TIMEOUT);
+            RestResponse response = api.send(member, "POST", path, Optional.empty(), TIMEOUT);
             if (response.status() != 200 && !UNKNOWN_ROUTE.contains(response.status())) {
                 throw new CtlError(
                         "Could not check %s: %s".formatted(member.name(), response.text()));
             }
             return response.status() == 200 ? Json.object(response.body()) : Map.of();
-        } catch (ApiException | IllegalArgumentException e) {
+        } catch (NoResponseException | IllegalArgumentException e) {
             throw new CtlError(
                     "Could not check %s: %s".formatted(member.name(), e.getMessage()), e);
         }

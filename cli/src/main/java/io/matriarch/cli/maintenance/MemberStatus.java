@@ -1,8 +1,8 @@
 package io.matriarch.cli.maintenance;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
-import io.matriarch.cli.client.MemberApi;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.GucNumber;
@@ -34,12 +34,11 @@ record MemberStatus(Map<String, Object> fields, Optional<String> failure) {
 
     static MemberStatus of(MemberApi api, Member member) {
         try {
-            ApiAnswer answer =
-                    api.send(member, "GET", "/patroni", Optional.empty(), MemberApi.SHORT);
+            RestResponse answer = api.get(member, "/patroni", MemberApi.SHORT);
             return answer.body().startsWith("{")
                     ? new MemberStatus(Json.object(answer.body()), Optional.empty())
                     : failed("HTTP status " + answer.status());
-        } catch (ApiException | IllegalArgumentException e) {
+        } catch (NoResponseException | IllegalArgumentException e) {
             return failed(e.getMessage());
         }
     }

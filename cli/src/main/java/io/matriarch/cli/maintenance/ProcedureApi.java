@@ -1,9 +1,9 @@
 package io.matriarch.cli.maintenance;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.AtOnce;
-import io.matriarch.cli.client.MemberApi;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -44,7 +44,7 @@ public record ProcedureApi(MemberApi api, ClusterView view, String route) {
             String member, String step, Map<String, Object> arguments, Duration limit) {
         Map<String, Object> body = new HashMap<>(arguments);
         body.put("step", step);
-        ApiAnswer answer = send(member, "POST", route, body, limit);
+        RestResponse answer = send(member, "POST", route, body, limit);
         if (answer.status() == 501 || answer.body().startsWith("unknown step")) {
             throw new StepFailure(
                     member + ": it runs Patroni or an older Matriarch; update it first");
@@ -55,7 +55,7 @@ public record ProcedureApi(MemberApi api, ClusterView view, String route) {
         return Json.object(answer.body());
     }
 
-    public ApiAnswer send(
+    public RestResponse send(
             String member, String method, String path, Map<String, Object> body, Duration limit) {
         try {
             return api.send(
@@ -64,7 +64,7 @@ public record ProcedureApi(MemberApi api, ClusterView view, String route) {
                     path,
                     Optional.of(body),
                     limit);
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             throw new StepFailure(member + ": " + e.getMessage(), e);
         }
     }

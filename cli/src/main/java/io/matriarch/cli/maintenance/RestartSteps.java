@@ -1,8 +1,8 @@
 package io.matriarch.cli.maintenance;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
-import io.matriarch.cli.client.MemberApi;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings.SynchronousMode;
@@ -78,7 +78,7 @@ final class RestartSteps {
             return Optional.of("there is no synchronous standby");
         }
         String action = "switch over from " + leader;
-        ApiAnswer answer =
+        RestResponse answer =
                 post(action, view.members().get(leader), "/switchover", Map.of("leader", leader));
         if (answer.status() == PRECONDITION_FAILED) {
             return Optional.of(answer.text());
@@ -128,16 +128,16 @@ final class RestartSteps {
         return last.get();
     }
 
-    private ApiAnswer post(String action, Member member, String path, Map<String, Object> body) {
+    private RestResponse post(String action, Member member, String path, Map<String, Object> body) {
         try {
             return api.send(member, "POST", path, Optional.of(body), timeout.plus(MemberApi.SHORT));
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             String doubt = e.mayHaveArrived() ? "; the request may still be in progress" : "";
             throw new StepFailure("could not " + action + ": " + e.getMessage() + doubt, e);
         }
     }
 
-    private static void expectSuccess(String action, ApiAnswer answer) {
+    private static void expectSuccess(String action, RestResponse answer) {
         if (answer.status() != 200) {
             throw new StepFailure(
                     "could not %s: %s (HTTP status %d)"

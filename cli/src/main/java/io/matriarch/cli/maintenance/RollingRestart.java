@@ -1,11 +1,11 @@
 package io.matriarch.cli.maintenance;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.Surroundings;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.MaintenanceRun;
@@ -158,7 +158,7 @@ public final class RollingRestart implements Procedure {
     /** Tries the credentials on a protected route that changes nothing. Patroni has none. */
     private Optional<String> refusedAccess(Member member, ClusterPicture picture) {
         try {
-            ApiAnswer answer =
+            RestResponse answer =
                     session.api()
                             .send(
                                     member,
@@ -171,7 +171,7 @@ public final class RollingRestart implements Procedure {
                             "%s refuses requests from this matriarchctl: %s; check ctl.authentication and restapi.allowlist"
                                     .formatted(member.name(), answer.text()))
                     : Optional.empty();
-        } catch (ApiException e) {
+        } catch (NoResponseException e) {
             return Optional.of(member.name() + " does not respond: " + e.getMessage());
         }
     }

@@ -1,10 +1,10 @@
 package io.matriarch.cli.upgrade;
 
-import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
@@ -97,7 +97,7 @@ final class Participants {
 
     /** Turns the cluster's maintenance mode off through this member. */
     void resume(String member) {
-        ApiAnswer answer =
+        RestResponse answer =
                 api.send(
                         member,
                         "PATCH",
@@ -116,7 +116,8 @@ final class Participants {
      * @return the errors
      */
     List<String> checkPoolers(String member, Consumer<String> warnings) {
-        ApiAnswer answer = api.send(member, "POST", "/poolers", Map.of("action", "check"), HOURS);
+        RestResponse answer =
+                api.send(member, "POST", "/poolers", Map.of("action", "check"), HOURS);
         if (!answer.body().startsWith("{")
                 || !(Json.object(answer.body()).get("poolers") instanceof List<?> poolers)) {
             return List.of("could not check the poolers: " + answer.text());

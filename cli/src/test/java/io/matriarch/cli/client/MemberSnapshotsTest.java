@@ -2,6 +2,9 @@ package io.matriarch.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.rest.SnapshotDocument;
@@ -9,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,18 +56,19 @@ class MemberSnapshotsTest {
         }
 
         @Override
-        public ApiAnswer get(String url, String path, Duration limit) throws ApiException {
+        public RestResponse get(String url, String path, Duration limit)
+                throws NoResponseException {
             if (++requests <= timeouts) {
-                throw new ApiException("no response", true, null);
+                throw new NoResponseException("no response", new TimeoutException());
             }
             SnapshotDocument document =
                     new SnapshotDocument(
                             PATH, true, Duration.ZERO, SnapshotDocument.snapshot(Map.of()));
-            return new ApiAnswer(200, Json.spaced(document.values()));
+            return new RestResponse(200, Json.spaced(document.values()));
         }
 
         @Override
-        public ApiAnswer send(
+        public RestResponse send(
                 Member member,
                 String method,
                 String path,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.load.ConfigCheck;
 import io.matriarch.engine.config.load.ConfigLoader;
-import io.matriarch.engine.rest.CertificateCheck;
+import io.matriarch.engine.tls.CertificateCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.matriarch.cli.maintenance;
 
-import io.matriarch.cli.client.ApiAnswer;
 import io.matriarch.cli.client.CtlSession;
-import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.MemberSnapshots;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.conformance.memory.MemoryDcsProvider;
 import io.matriarch.conformance.memory.MemoryStore;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
@@ -151,7 +151,7 @@ final class FakeCluster implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public synchronized ApiAnswer send(
+    public synchronized RestResponse send(
             Member member,
             String method,
             String path,
@@ -159,17 +159,17 @@ final class FakeCluster implements MemberApi, AutoCloseable {
             Duration limit) {
         Server server = server(member.name());
         return switch (method + " " + path) {
-            case "GET /patroni" -> new ApiAnswer(200, Json.compact(status(member.name())));
+            case "GET /patroni" -> new RestResponse(200, Json.compact(status(member.name())));
             case "GET /config?applied=true" ->
-                    new ApiAnswer(
+                    new RestResponse(
                             200,
                             server.applied
                                     ? Json.compact(
                                             session.picture().view().config().orElse(Map.of()))
                                     : "{}");
-            case "POST /config-check" -> new ApiAnswer(server.accessStatus, "not authenticated");
+            case "POST /config-check" -> new RestResponse(server.accessStatus, "not authenticated");
             case "POST /restart-check", "POST /login-check" ->
-                    new ApiAnswer(200, server.checkResult);
+                    new RestResponse(200, server.checkResult);
             case "POST /restart" -> restart(member.name());
             case "POST /switchover" -> switchOver();
             default -> throw new AssertionError("unexpected request " + method + " " + path);
@@ -198,14 +198,14 @@ final class FakeCluster implements MemberApi, AutoCloseable {
         return status;
     }
 
-    private ApiAnswer restart(String name) {
+    private RestResponse restart(String name) {
         actions.add("restart " + name);
         if (server(name).failsToStart) {
             server(name).state = "start failed";
-            return new ApiAnswer(503, "restart failed");
+            return new RestResponse(503, "restart failed");
         }
         start(name);
-        return new ApiAnswer(200, "restarted successfully");
+        return new RestResponse(200, "restarted successfully");
     }
 
     /** A standby keeps a higher max_connections for as long as the primary has it. */
@@ -221,19 +221,19 @@ final class FakeCluster implements MemberApi, AutoCloseable {
         server.starts++;
     }
 
-    private ApiAnswer switchOver() {
+    private RestResponse switchOver() {
         if (switchoverRefusals-- > 0) {
-            return new ApiAnswer(412, "no good candidates have been found");
+            return new RestResponse(412, "no good candidates have been found");
         }
         String former = leader;
         actions.add("switchover");
         lead(former.equals("pg2") ? "pg3" : "pg2");
         start(former);
-        return new ApiAnswer(200, "switched over");
+        return new RestResponse(200, "switched over");
     }
 
     @Override
-    public ApiAnswer get(String url, String path, Duration limit) {
+    public RestResponse get(String url, String path, Duration limit) {
         throw new AssertionError("unexpected request " + path);
     }
 

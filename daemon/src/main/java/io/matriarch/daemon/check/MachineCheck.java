@@ -1,5 +1,7 @@
 package io.matriarch.daemon.check;
 
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.RestApiConfig;
@@ -7,8 +9,6 @@ import io.matriarch.engine.config.load.ConfigCheck;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.config.value.Problem;
 import io.matriarch.engine.config.value.Problem.Grade;
-import io.matriarch.engine.rest.RestClient;
-import io.matriarch.engine.rest.Unreachable;
 import io.matriarch.postgres.bootstrap.RunningServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,7 +90,7 @@ public final class MachineCheck {
             return Json.object(body).get("patroni") instanceof Map<?, ?> member
                     && config.name().equals(member.get("name"))
                     && config.scope().name().equals(member.get("scope"));
-        } catch (Unreachable | IllegalArgumentException e) {
+        } catch (NoResponseException | IllegalArgumentException e) {
             return false; // somebody else listens there, or one that cannot be asked
         }
     }

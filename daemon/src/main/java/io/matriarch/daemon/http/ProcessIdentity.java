@@ -1,9 +1,9 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.rest.Answer;
-import io.matriarch.engine.rest.RestClient;
-import io.matriarch.engine.rest.Unreachable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +35,7 @@ public final class ProcessIdentity {
         try {
             return !ID.equals(
                     client.get(apiUrl, "/liveness?" + PARAMETER, TIMEOUT).headers().get(HEADER));
-        } catch (Unreachable e) {
+        } catch (NoResponseException e) {
             LOG.debug("no daemon responded at {}", apiUrl, e);
             return false;
         }
@@ -49,13 +49,13 @@ public final class ProcessIdentity {
             RestClient client, String apiUrl, String scope, String name) {
         try {
             return isUnrelated(client.get(apiUrl, "/patroni", TIMEOUT), scope, name);
-        } catch (Unreachable e) {
+        } catch (NoResponseException e) {
             LOG.debug("could not get the member status from {}", apiUrl, e);
             return false;
         }
     }
 
-    static boolean isUnrelated(Answer status, String scope, String name) {
+    static boolean isUnrelated(RestResponse status, String scope, String name) {
         try {
             if (Json.object(status.body()).get("patroni") instanceof Map<?, ?> about) {
                 return differs(about.get("scope"), scope) || differs(about.get("name"), name);

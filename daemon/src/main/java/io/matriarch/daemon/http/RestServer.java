@@ -1,6 +1,7 @@
 package io.matriarch.daemon.http;
 
 import io.matriarch.daemon.overview.Overview;
+import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.metrics.MemberMetrics;
@@ -9,8 +10,7 @@ import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
-import io.matriarch.engine.rest.RestClient;
-import io.matriarch.engine.rest.TlsContexts;
+import io.matriarch.engine.tls.TlsContexts;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Ticker;

@@ -2,7 +2,7 @@ package io.matriarch.daemon.http;
 
 import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.config.RestApiConfig;
-import io.matriarch.engine.rest.TlsContexts;
+import io.matriarch.engine.tls.TlsContexts;
 import io.undertow.UndertowOptions;
 import io.undertow.protocols.ssl.UndertowXnioSsl;
 import io.undertow.server.DefaultByteBufferPool;

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.overview;
 
+import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
@@ -7,7 +8,6 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
-import io.matriarch.engine.rest.RestClient;
 import io.matriarch.spi.Ticker;
 import java.time.Clock;
 import java.time.Duration;
@@ -155,7 +155,7 @@ public final class Overview {
 
     private CompletableFuture<String> get(Member member, String path) {
         return client.get()
-                .send("GET", member.apiUrl().orElse(""), path, Optional.empty(), TIMEOUT)
+                .sendAsync("GET", member.apiUrl().orElse(""), path, Optional.empty(), TIMEOUT)
                 .thenApply(
                         response -> {
                             if (response.status() != 200) {

@@ -1,7 +1,7 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.port.Fault;
-import io.matriarch.engine.rest.CertificateCheck;
+import io.matriarch.engine.tls.CertificateCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
@@ -9,9 +12,6 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.procedure.MemberProgress;
-import io.matriarch.engine.rest.Answer;
-import io.matriarch.engine.rest.RestClient;
-import io.matriarch.engine.rest.Unreachable;
 import io.matriarch.postgres.procedure.ProcedureCluster;
 import io.matriarch.spi.DcsException;
 import java.io.IOException;
@@ -154,14 +154,14 @@ class ClusterConnections implements ProcedureCluster {
                                                         + name
                                                         + " is not registered in the DCS"));
         try {
-            Answer answer = client.get().post(url, route, Json.compact(body), limit);
+            RestResponse answer = client.get().post(url, route, Json.compact(body), limit);
             if (answer.status() != 200) {
                 throw new IOException(
                         "%s responded with status %d: %s"
                                 .formatted(name, answer.status(), answer.body()));
             }
             return Json.object(answer.body());
-        } catch (Unreachable e) {
+        } catch (NoResponseException e) {
             throw new IOException(e.getMessage(), e);
         } catch (IllegalArgumentException e) {
             // An unusable TLS file, or a response that is not JSON.

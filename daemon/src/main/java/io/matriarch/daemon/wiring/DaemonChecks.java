@@ -1,12 +1,12 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.http.MemberChecks;
+import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.rest.RestClient;
 import io.matriarch.postgres.LocalPostgres;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ record DaemonChecks(LocalPostgres postgres, Supplier<RestClient> client) impleme
             }
             requests.add(
                     client.get()
-                            .send(
+                            .sendAsync(
                                     "POST",
                                     member.apiUrl().get(),
                                     path,

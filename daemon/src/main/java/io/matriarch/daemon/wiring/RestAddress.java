@@ -2,7 +2,7 @@ package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.check.ListenAddress;
 import io.matriarch.engine.config.RestApiConfig;
-import io.matriarch.engine.rest.TlsContexts;
+import io.matriarch.engine.tls.TlsContexts;
 import java.util.Optional;
 
 /**

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
@@ -7,7 +8,6 @@ import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.MemberControl;
-import io.matriarch.engine.rest.RestClient;
 import io.matriarch.postgres.restore.RestoreCluster;
 import java.io.IOException;
 import java.time.Duration;

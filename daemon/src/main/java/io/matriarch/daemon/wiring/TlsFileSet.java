@@ -5,7 +5,7 @@ import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.value.Words;
-import io.matriarch.engine.rest.CertificateCheck;
+import io.matriarch.engine.tls.CertificateCheck;
 import io.matriarch.spi.Section;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

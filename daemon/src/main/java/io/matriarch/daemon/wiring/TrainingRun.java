@@ -1,10 +1,10 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.logging.Logs;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.plugin.DcsProviders;
-import io.matriarch.engine.rest.RestClient;
-import io.matriarch.engine.rest.Unreachable;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
@@ -92,7 +92,7 @@ public final class TrainingRun {
                         InterruptedException,
                         ExecutionException,
                         TimeoutException,
-                        Unreachable;
+                        NoResponseException;
     }
 
     /** Starts a member on a one-node embedded Raft, calls its REST API, and stops it. */
@@ -113,7 +113,7 @@ public final class TrainingRun {
             } finally {
                 delete(directory);
             }
-        } catch (IOException | ExecutionException | TimeoutException | Unreachable e) {
+        } catch (IOException | ExecutionException | TimeoutException | NoResponseException e) {
             throw new StartFailure("the training run failed: " + ErrorText.of(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -126,7 +126,7 @@ public final class TrainingRun {
                     InterruptedException,
                     ExecutionException,
                     TimeoutException,
-                    Unreachable {
+                    NoResponseException {
         int restPort;
         LocalFile local;
         try (ServerSocket rest = listen();
@@ -150,7 +150,7 @@ public final class TrainingRun {
     }
 
     private static void callRestApi(RestClient client, int port, FutureTask<Integer> running)
-            throws InterruptedException, TimeoutException, Unreachable {
+            throws InterruptedException, TimeoutException, NoResponseException {
         String url = "http://127.0.0.1:" + port;
         Deadline deadline = Deadline.after(System::nanoTime, TIMEOUT);
         while (!readsDcs(client, url)) {
@@ -170,7 +170,7 @@ public final class TrainingRun {
     private static boolean readsDcs(RestClient client, String url) {
         try {
             return client.get(url, "/cluster", TIMEOUT).status() == HttpURLConnection.HTTP_OK;
-        } catch (Unreachable e) {
+        } catch (NoResponseException e) {
             LOG.debug("the REST API is not open yet", e);
             return false;
         }

@@ -1,8 +1,8 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.port.MemberControl;
-import io.matriarch.engine.rest.RestClient;
 import io.matriarch.postgres.upgrade.UpgradeCluster;
 import java.io.IOException;
 import java.time.Duration;

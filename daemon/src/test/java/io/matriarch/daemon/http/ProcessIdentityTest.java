@@ -2,7 +2,7 @@ package io.matriarch.daemon.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.rest.Answer;
+import io.matriarch.engine.client.RestResponse;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,9 @@ class ProcessIdentityTest {
                     504 | upstream request timeout                  | false
                     """)
     void aResponseThatCouldHideADuplicateCountsAsOne(int status, String body, boolean unrelated) {
-        assertThat(ProcessIdentity.isUnrelated(new Answer(status, body, Map.of()), "demo", "pg1"))
+        assertThat(
+                        ProcessIdentity.isUnrelated(
+                                new RestResponse(status, body, Map.of()), "demo", "pg1"))
                 .isEqualTo(unrelated);
     }
 }

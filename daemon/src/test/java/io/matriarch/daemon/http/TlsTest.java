@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.conformance.server.LoopbackPorts;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.config.CtlConfig;
-import io.matriarch.engine.rest.Answer;
-import io.matriarch.engine.rest.RestClient;
-import io.matriarch.engine.rest.Unreachable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -55,12 +55,12 @@ class TlsTest {
         Certificates certificates = Certificates.in(dir);
         certificates.issue("server", "server", "DNS:127.1");
         try (Api api = new Api(certificates.settings().config())) {
-            RestClient strict = RestClient.ofOperator(ctl(false, true, false));
+            RestClient strict = operatorClient(ctl(false, true, false));
             String url = "https://127.1:" + api.port() + "/patroni";
             assertThat(strict.get(url, "/primary", BUDGET).status()).isEqualTo(200);
             String other = "https://127.0.1:" + api.port() + "/patroni";
             assertThatThrownBy(() -> strict.get(other, "/primary", BUDGET))
-                    .isInstanceOf(Unreachable.class)
+                    .isInstanceOf(NoResponseException.class)
                     .hasMessageContaining("does not name the host 127.0.1");
             assertThat(
                             RestClient.ofMember(ctl(false, true, false))
@@ -75,15 +75,15 @@ class TlsTest {
         Certificates certificates = Certificates.in(dir);
         try (Api api = new Api(certificates.settings().config())) {
             String url = "https://127.0.0.1:" + api.port() + "/patroni";
-            Answer answer =
-                    RestClient.ofOperator(ctl(false, true, false)).get(url, "/primary", BUDGET);
+            RestResponse answer =
+                    operatorClient(ctl(false, true, false)).get(url, "/primary", BUDGET);
             assertThat(answer.status()).isEqualTo(200);
-            RestClient strict = RestClient.ofOperator(ctl(false, false, false));
+            RestClient strict = operatorClient(ctl(false, false, false));
             assertThatThrownBy(() -> strict.get(url, "/primary", BUDGET))
-                    .isInstanceOf(Unreachable.class)
+                    .isInstanceOf(NoResponseException.class)
                     .hasMessageStartingWith("https://127.0.0.1:" + api.port());
             assertThat(
-                            RestClient.ofOperator(ctl(true, false, false))
+                            operatorClient(ctl(true, false, false))
                                     .get(url, "/primary", BUDGET)
                                     .status())
                     .isEqualTo(200);
@@ -103,7 +103,7 @@ class TlsTest {
             assertThat(member.get(url(api), "/primary", BUDGET).status()).isEqualTo(200);
             RestClient unknownAuthority = RestClient.ofMember(ctl(false, false, true));
             assertThatThrownBy(() -> unknownAuthority.get(url(api), "/primary", BUDGET))
-                    .isInstanceOf(Unreachable.class);
+                    .isInstanceOf(NoResponseException.class);
         }
     }
 
@@ -113,11 +113,11 @@ class TlsTest {
         Api.Settings settings = Certificates.in(dir).settings();
         settings.verifyClient = mode;
         try (Api api = new Api(settings.config())) {
-            RestClient with = RestClient.ofOperator(ctl(false, true, true));
+            RestClient with = operatorClient(ctl(false, true, true));
             assertThat(with.post(url(api), "/reload", "", BUDGET).status()).isEqualTo(202);
-            RestClient without = RestClient.ofOperator(ctl(false, true, false));
+            RestClient without = operatorClient(ctl(false, true, false));
             if (mode.equals("optional")) {
-                Answer answer = without.post(url(api), "/reload", "", BUDGET);
+                RestResponse answer = without.post(url(api), "/reload", "", BUDGET);
                 assertThat(answer.status() + " " + answer.body())
                         .isEqualTo("403 client certificate required");
             }
@@ -127,7 +127,7 @@ class TlsTest {
                     assertThat(without.get(url(api), path, BUDGET).status()).isEqualTo(200);
                 } else {
                     assertThatThrownBy(() -> without.get(url(api), path, BUDGET))
-                            .isInstanceOf(Unreachable.class);
+                            .isInstanceOf(NoResponseException.class);
                 }
             }
         }
@@ -181,7 +181,7 @@ class TlsTest {
         settings.keyPassword = Optional.of("secret");
         try (Api api = new Api(settings.config())) {
             assertThat(
-                            RestClient.ofOperator(ctl(false, true, false))
+                            operatorClient(ctl(false, true, false))
                                     .get(url(api), "/primary", BUDGET)
                                     .status())
                     .isEqualTo(200);
@@ -279,5 +279,9 @@ class TlsTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
+    }
+
+    private static RestClient operatorClient(CtlConfig config) {
+        return RestClient.ofOperator(config, IllegalArgumentException::new);
     }
 }

@@ -1,5 +1,7 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Lsn;
@@ -9,7 +11,6 @@ import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -55,7 +56,7 @@ public final class PeerProbe implements PeerPort {
     public void plead(
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
         client.get()
-                .send("POST", apiUrl, "/failsafe", Optional.of(body(question)), budget)
+                .sendAsync("POST", apiUrl, "/failsafe", Optional.of(body(question)), budget)
                 .thenApply(PeerProbe::word)
                 .exceptionally(
                         failure -> {
@@ -78,7 +79,7 @@ public final class PeerProbe implements PeerPort {
         return Json.compact(body);
     }
 
-    private static Word word(Answer answer) {
+    private static Word word(RestResponse answer) {
         if (answer.status() == OK && answer.body().equals("Accepted")) {
             return new Word(
                     true,
@@ -111,7 +112,7 @@ public final class PeerProbe implements PeerPort {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return client.get()
-                .send("GET", member.apiUrl().get(), "/patroni", Optional.empty(), budget)
+                .sendAsync("GET", member.apiUrl().get(), "/patroni", Optional.empty(), budget)
                 .thenApply(PeerProbe::status)
                 .exceptionally(
                         failure -> {
@@ -125,13 +126,7 @@ public final class PeerProbe implements PeerPort {
      * can know what it has.
      */
     public boolean isAskable(Member member) {
-        try {
-            return member.apiUrl().isPresent()
-                    && !ApiAddress.of(member.apiUrl().get()).scheme().isEmpty();
-        } catch (URISyntaxException e) {
-            LOG.debug("member {} has an invalid REST API address", member.name(), e);
-            return false;
-        }
+        return member.apiUrl().filter(RestClient::isValidUrl).isPresent();
     }
 
     /** Once for each wrong address; a member that has published nothing yet is no news. */
@@ -148,7 +143,7 @@ public final class PeerProbe implements PeerPort {
                                         url));
     }
 
-    private static Optional<PeerStatus> status(Answer answer) {
+    private static Optional<PeerStatus> status(RestResponse answer) {
         return answer.status() == OK ? ClusterCodec.peerStatus(answer.body()) : Optional.empty();
     }
 }

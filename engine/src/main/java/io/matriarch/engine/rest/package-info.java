@@ -1,6 +1,5 @@
 /**
- * The REST API without a server: the documents it shows, the rules that turn a request into a
- * status code, and the client that calls other members. Everything but {@link
- * io.matriarch.engine.rest.RestClient} and {@link io.matriarch.engine.rest.PeerProbe} is pure.
+ * The rules of the REST API, without a server: health checks, the validation of requests, and the
+ * probes of other members. Only the probes do I/O.
  */
 package io.matriarch.engine.rest;

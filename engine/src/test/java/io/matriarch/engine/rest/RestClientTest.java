@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
@@ -37,7 +40,7 @@ class RestClientTest {
     void readsAnswersOfThePeer() throws Exception {
         try (Peer peer =
                 new Peer("HTTP/1.0 200 OK\r\nServer: x\r\nlsn: 17\r\n\r\nAccepted", true)) {
-            Answer answer =
+            RestResponse answer =
                     client.post(peer.url(), "/switchover", "{\"leader\": \"\u00e4\"}", BUDGET);
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.body()).isEqualTo("Accepted");
@@ -58,7 +61,7 @@ class RestClientTest {
         String response = "HTTP/1.0 200 OK\r\n\r\n" + "x".repeat((1 << 20) + 1);
         try (Peer peer = new Peer(response, true)) {
             assertThatThrownBy(() -> client.get(peer.url(), "/patroni", BUDGET))
-                    .isInstanceOf(Unreachable.class)
+                    .isInstanceOf(NoResponseException.class)
                     .hasMessageEndingWith("the response exceeds the limit of 1 MB");
         }
     }
@@ -70,7 +73,7 @@ class RestClientTest {
     void silenceEndsWithTheBudget(String begun) throws IOException {
         try (Peer peer = new Peer(begun, false)) {
             assertThatThrownBy(() -> client.get(peer.url(), "/", Duration.ofMillis(300)))
-                    .isInstanceOf(Unreachable.class)
+                    .isInstanceOf(NoResponseException.class)
                     .hasMessage(
                             "http://127.0.0.1:"
                                     + peer.port()
@@ -94,13 +97,13 @@ class RestClientTest {
             port = socket.getLocalPort();
         }
         assertThatThrownBy(() -> client.get("http://127.0.0.1:" + port + "/x", "/", BUDGET))
-                .isInstanceOf(Unreachable.class)
+                .isInstanceOf(NoResponseException.class)
                 .hasMessage("http://127.0.0.1:" + port + " is not reachable: connection refused");
         assertThatThrownBy(() -> client.get("nonsense", "/", BUDGET))
-                .isInstanceOf(Unreachable.class)
+                .isInstanceOf(NoResponseException.class)
                 .hasMessage("\"nonsense\" is not a valid REST API address");
         assertThatThrownBy(() -> client.get("ftp://127.0.0.1/x", "/", BUDGET))
-                .isInstanceOf(Unreachable.class);
+                .isInstanceOf(NoResponseException.class);
     }
 
     @Test
@@ -160,7 +163,7 @@ class RestClientTest {
     @Test
     void tellsAnUnknownHostFromAnAddressThatIsNone() {
         assertThatThrownBy(() -> client.get("http://no_such.invalid:8008/x", "/", BUDGET))
-                .isInstanceOf(Unreachable.class)
+                .isInstanceOf(NoResponseException.class)
                 .hasMessage(
                         "http://no_such.invalid:8008 is not reachable: could not resolve the host"
                                 + " name");

@@ -1,6 +1,6 @@
 package io.matriarch.postgres.sql;
 
-import io.matriarch.engine.rest.LibpqTls;
+import io.matriarch.engine.tls.LibpqTls;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;

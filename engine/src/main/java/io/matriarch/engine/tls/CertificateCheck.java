@@ -1,4 +1,4 @@
-package io.matriarch.engine.rest;
+package io.matriarch.engine.tls;
 
 import io.matriarch.spi.tls.Pem;
 import java.nio.file.Path;

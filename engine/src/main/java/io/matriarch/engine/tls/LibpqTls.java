@@ -1,4 +1,4 @@
-package io.matriarch.engine.rest;
+package io.matriarch.engine.tls;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.matriarch.engine.rest;
+package io.matriarch.engine.client;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.matriarch.engine.rest;
+package io.matriarch.engine.client;
 
 import io.matriarch.engine.config.value.HostPort;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.matriarch.engine.rest;
+package io.matriarch.engine.tls;
 
 import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.spi.tls.Pem;

@@ -1,4 +1,4 @@
-package io.matriarch.engine.rest;
+package io.matriarch.engine.tls;
 
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.RestApiConfig;
@@ -50,7 +50,7 @@ public final class TlsContexts {
      *
      * @param insecure servers are not verified; with a client certificate only their name is not
      */
-    static SSLContext client(CtlConfig config, boolean insecure) {
+    public static SSLContext client(CtlConfig config, boolean insecure) {
         KeyManager[] keys = clientKeys(config);
         // Read in any case: a file that cannot be used is told at once.
         Optional<TrustManager[]> authorities = authorities(config);
@@ -68,7 +68,7 @@ public final class TlsContexts {
      * For calls to one server that is reached by its address: the JDK would look for that in the
      * certificate, which names the server.
      */
-    static SSLContext clientOf(CtlConfig config, String server) {
+    public static SSLContext clientOf(CtlConfig config, String server) {
         X509TrustManager chain =
                 (X509TrustManager) authorities(config).orElseGet(() -> trust(null))[0];
         return context(clientKeys(config), new TrustManager[] {new NamedServer(chain, server)});

@@ -1,4 +1,4 @@
-package io.matriarch.cli.client;
+package io.matriarch.engine.client;
 
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -1,0 +1,56 @@
+package io.matriarch.engine.client;
+
+import java.net.ConnectException;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
+
+/** A request got no response. The message names the address and the reason. */
+public final class NoResponseException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * @param cause null if no request was sent
+     */
+    public NoResponseException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    static NoResponseException of(ApiAddress address, Throwable failure, Duration timeout) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return new NoResponseException(
+                address + " is not reachable: " + reason(cause, timeout), cause);
+    }
+
+    private static String reason(Throwable cause, Duration timeout) {
+        if (cause instanceof TimeoutException || cause instanceof HttpTimeoutException) {
+            return "no response within " + timeout.toMillis() + " ms";
+        }
+        if (cause instanceof UnknownHostException
+                || cause.getCause() instanceof UnresolvedAddressException) {
+            return "could not resolve the host name";
+        }
+        return cause instanceof ConnectException
+                ? "connection refused"
+                : Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+    }
+
+    /** Whether the member may have received the request, and may be carrying it out. */
+    public boolean mayHaveArrived() {
+        Throwable cause = getCause();
+        return !(cause == null
+                || cause instanceof ConnectException
+                || cause instanceof HttpConnectTimeoutException
+                || cause instanceof UnresolvedAddressException
+                || cause instanceof UnknownHostException
+                || cause instanceof SSLHandshakeException
+                || cause instanceof URISyntaxException);
+    }
+}

@@ -1,0 +1,341 @@
+package io.matriarch.engine.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.matriarch.engine.codec.InputLimits;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.codec.Product;
+import io.matriarch.engine.config.CtlConfig;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.tls.TlsContexts;
+import io.matriarch.spi.tls.NoTls;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The HTTP client for the REST API of members. Safe for use by any thread. It needs no closing,
+ * because its threads are daemon threads that end when it is idle.
+ */
+public final class RestClient implements MemberApi {
+    /**
+     * The largest response that matriarchctl reads. A snapshot contains all keys of the cluster.
+     */
+    private static final int MAX_RESPONSE_BYTES = 4 * InputLimits.MAX_BYTES;
+
+    private static final int THREADS = 3;
+
+    /** The server name for a request whose URL has the host name, or that verifies none. */
+    private static final String ANY = "";
+
+    private final ThreadPoolExecutor executor = executor();
+    private final CtlConfig config;
+    private final boolean operator;
+    private final BiFunction<String, Throwable, RuntimeException> tlsError;
+
+    /** By the name that the certificate of a server must have if it is called by IP address. */
+    private final Map<String, HttpClient> tlsClients = new ConcurrentHashMap<>();
+
+    private HttpClient plain;
+
+    private RestClient(
+            CtlConfig config,
+            boolean operator,
+            BiFunction<String, Throwable, RuntimeException> tlsError) {
+        this.config = config;
+        this.operator = operator;
+        this.tlsError = tlsError;
+    }
+
+    private HttpClient newClient(SSLContext tls) {
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(operator ? 3 : 2))
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .sslContext(tls)
+                .executor(executor)
+                .build();
+    }
+
+    /**
+     * A client for matriarchctl. It verifies servers unless {@code ctl.insecure} is set, and reads
+     * the TLS files for the first request that needs them.
+     *
+     * @param tlsError makes the exception for an unusable TLS file from a message and a cause
+     */
+    public static RestClient ofOperator(
+            CtlConfig config, BiFunction<String, Throwable, RuntimeException> tlsError) {
+        return new RestClient(config, true, tlsError);
+    }
+
+    /**
+     * A client for the daemon. With a client certificate it verifies the server's chain, but never
+     * the host name.
+     *
+     * @throws IllegalArgumentException if a TLS file is unusable
+     */
+    public static RestClient ofMember(CtlConfig config) {
+        RestClient client = new RestClient(config, false, IllegalArgumentException::new);
+        // The HA loop must not wait for either.
+        client.plainClient();
+        client.loadTlsFiles();
+        return client;
+    }
+
+    private void loadTlsFiles() {
+        if (config.certFile().isPresent() || config.caCert().isPresent()) {
+            setUpTls();
+        }
+    }
+
+    private void setUpTls() {
+        try {
+            tlsClient(ANY);
+        } catch (IllegalArgumentException e) {
+            throw tlsError.apply(e.getMessage(), e);
+        }
+    }
+
+    /** Whether a request can be sent to this URL at all. */
+    public static boolean isValidUrl(String url) {
+        try {
+            ApiAddress.of(url);
+            return true;
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    /** matriarchctl sends no password here without TLS, because the server may be no member. */
+    @Override
+    public RestResponse get(String url, String path, Duration timeout) throws NoResponseException {
+        boolean login = !operator || !url.startsWith("http://");
+        return await(url, start(url, path, request("GET", Optional.empty(), login), timeout));
+    }
+
+    public RestResponse post(String url, String path, String body, Duration timeout)
+            throws NoResponseException {
+        return await(url, sendAsync("POST", url, path, Optional.of(body), timeout));
+    }
+
+    @Override
+    public RestResponse send(
+            Member member,
+            String method,
+            String path,
+            Optional<Map<String, Object>> body,
+            Duration timeout)
+            throws NoResponseException {
+        if (member.apiUrl().isEmpty()) {
+            throw new NoResponseException(
+                    "member " + member.name() + " has not published an api_url", null);
+        }
+        String url = member.apiUrl().get();
+        return await(url, sendAsync(method, url, path, body.map(Json::spaced), timeout));
+    }
+
+    /**
+     * Completes with the response, or with a {@link NoResponseException}.
+     *
+     * @param url its path is replaced
+     * @param timeout includes the time to connect
+     */
+    public CompletableFuture<RestResponse> sendAsync(
+            String method, String url, String path, Optional<String> body, Duration timeout) {
+        return start(url, path, request(method, body, true), timeout);
+    }
+
+    private CompletableFuture<RestResponse> start(
+            String url, String path, HttpRequest.Builder request, Duration timeout) {
+        ApiAddress to;
+        try {
+            to = ApiAddress.of(url);
+        } catch (URISyntaxException e) {
+            return CompletableFuture.failedFuture(
+                    new NoResponseException("\"" + url + "\" is not a valid REST API address", e));
+        }
+        if (operator && isTls(to)) {
+            // Before the timeout begins, because reading the system's CAs can take longer.
+            setUpTls();
+        }
+        long millis = Math.max(1, timeout.toMillis());
+        request.timeout(Duration.ofMillis(millis));
+        Exchange exchange = new Exchange();
+        return begin(to, path, exchange, uri -> request.uri(uri).build())
+                .orTimeout(millis, TimeUnit.MILLISECONDS)
+                .handle(
+                        (response, failure) -> {
+                            if (failure == null) {
+                                return toResponse(response);
+                            }
+                            // The JDK's timeout ends with the headers, but a body can hang too.
+                            exchange.cancel();
+                            throw new CompletionException(
+                                    NoResponseException.of(to, failure, timeout));
+                        });
+    }
+
+    /** A request that can be cancelled before and after it is sent. */
+    private static final class Exchange {
+        private Optional<CompletableFuture<?>> inFlight = Optional.empty();
+        private boolean cancelled;
+
+        synchronized <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> sending) {
+            if (cancelled) {
+                return CompletableFuture.failedFuture(
+                        new TimeoutException("timed out before the request was sent"));
+            }
+            CompletableFuture<T> sent = sending.get();
+            inFlight = Optional.of(sent);
+            return sent.copy();
+        }
+
+        synchronized void cancel() {
+            cancelled = true;
+            inFlight.ifPresent(sent -> sent.cancel(true));
+        }
+    }
+
+    private CompletableFuture<HttpResponse<String>> begin(
+            ApiAddress to, String path, Exchange exchange, Function<URI, HttpRequest> request) {
+        int maxResponseBytes = operator ? MAX_RESPONSE_BYTES : InputLimits.MAX_BYTES;
+        HttpResponse.BodyHandler<String> text = response -> new LimitedBody(maxResponseBytes);
+        // The daemon waits neither for DNS nor for TLS to be set up.
+        if (to.isPlain() && (!isTls(to) || tlsClients.containsKey(ANY))) {
+            return exchange.begin(
+                    () -> clientOf(to).sendAsync(request.apply(to.named(path)), text));
+        }
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            HttpClient client = clientOf(to);
+                            URI uri = to.isPlain() ? to.named(path) : resolved(to, path);
+                            return exchange.begin(() -> client.sendAsync(request.apply(uri), text));
+                        },
+                        executor)
+                .thenCompose(sent -> sent);
+    }
+
+    private static URI resolved(ApiAddress to, String path) {
+        try {
+            return to.resolved(path);
+        } catch (UnknownHostException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private HttpClient clientOf(ApiAddress to) {
+        return isTls(to)
+                ? tlsClient(isInsecure() || to.isPlain() ? ANY : to.place().asciiHost())
+                : plainClient();
+    }
+
+    private synchronized HttpClient plainClient() {
+        if (plain == null) {
+            plain = newClient(new NoTls());
+        }
+        return plain;
+    }
+
+    private HttpClient tlsClient(String serverName) {
+        return tlsClients.computeIfAbsent(serverName, name -> newClient(tlsContext(name)));
+    }
+
+    private SSLContext tlsContext(String serverName) {
+        return serverName.equals(ANY)
+                ? TlsContexts.client(config, isInsecure())
+                : TlsContexts.clientOf(config, serverName);
+    }
+
+    private boolean isInsecure() {
+        return !operator || config.insecure();
+    }
+
+    private static boolean isTls(ApiAddress to) {
+        return to.scheme().equals("https");
+    }
+
+    private static RestResponse await(String url, Future<RestResponse> response)
+            throws NoResponseException {
+        try {
+            return response.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof NoResponseException failure
+                    ? failure
+                    : new NoResponseException(
+                            "could not send a request to " + url + ": " + e.getCause().getMessage(),
+                            e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NoResponseException("the request to " + url + " was interrupted", e);
+        }
+    }
+
+    /**
+     * @param login whether the request needs the password and the TLS files
+     */
+    private HttpRequest.Builder request(String method, Optional<String> body, boolean login) {
+        HttpRequest.Builder request = HttpRequest.newBuilder();
+        request.method(
+                method, body.map(BodyPublishers::ofString).orElseGet(BodyPublishers::noBody));
+        request.header("User-Agent", "Matriarch/" + Product.version());
+        body.ifPresent(text -> request.header("Content-Type", "application/json"));
+        if (login) {
+            loadTlsFiles();
+            config.username()
+                    .map(user -> user + ":" + config.password().orElse(""))
+                    .map(pair -> Base64.getEncoder().encodeToString(pair.getBytes(UTF_8)))
+                    .ifPresent(encoded -> request.header("Authorization", "Basic " + encoded));
+        }
+        return request;
+    }
+
+    private static RestResponse toResponse(HttpResponse<String> response) {
+        Map<String, String> headers = new HashMap<>();
+        response.headers()
+                .map()
+                .forEach(
+                        (name, values) ->
+                                headers.put(name.toLowerCase(Locale.ROOT), values.get(0)));
+        return new RestResponse(response.statusCode(), response.body(), Map.copyOf(headers));
+    }
+
+    private static ThreadPoolExecutor executor() {
+        ThreadPoolExecutor executor =
+                new ThreadPoolExecutor(
+                        THREADS,
+                        THREADS,
+                        10,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        task -> {
+                            Thread thread = new Thread(task, "rest-client");
+                            thread.setDaemon(true);
+                            return thread;
+                        });
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+}
