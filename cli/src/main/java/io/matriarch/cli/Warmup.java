@@ -1,8 +1,8 @@
 package io.matriarch.cli;
 
 import io.matriarch.cli.client.Surroundings;
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.rest.SnapshotDocument;
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.SnapshotDocument;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,7 +12,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 
 /**
@@ -55,13 +54,7 @@ final class Warmup {
 
     private static void play(ServerSocket member) {
         String body =
-                Json.spaced(
-                        new SnapshotDocument(
-                                        "/service/rehearsal",
-                                        true,
-                                        Duration.ZERO,
-                                        SnapshotDocument.snapshot(entries()))
-                                .values());
+                DocumentCodec.text(new SnapshotDocument("/service/rehearsal", true, 0, entries()));
         try (Socket client = member.accept()) {
             BufferedReader request =
                     new BufferedReader(
@@ -83,7 +76,7 @@ final class Warmup {
         }
     }
 
-    private static Map<String, String> entries() {
+    private static Map<String, Object> entries() {
         return Map.of(
                 "initialize",
                 "7711187191231420287",

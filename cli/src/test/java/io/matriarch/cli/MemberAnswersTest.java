@@ -3,8 +3,8 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.memory.MemoryGate;
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.rest.SnapshotDocument;
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.SnapshotDocument;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +32,7 @@ class MemberAnswersTest {
     /** What the store holds, as the member at the stub server tells it. */
     private String told(String path, boolean fresh) {
         Duration age = Duration.ofSeconds(fresh ? 0 : 42);
-        return Json.spaced(new SnapshotDocument(path, fresh, age, ctl.snapshot()).values());
+        return DocumentCodec.text(SnapshotDocument.of(path, fresh, age, ctl.snapshot()));
     }
 
     private void silence() {

@@ -42,6 +42,7 @@ final class ArchitectureRules {
         made.addShape();
         made.rules.putAll(HaLoopRules.forRoot(root));
         made.rules.putAll(PostgresRules.forRoot(root));
+        made.rules.putAll(RestApiRules.forRoot(root));
         return made.rules;
     }
 

@@ -107,6 +107,11 @@ class ArchitectureTest {
                     Map.entry(
                             "one package runs the archive's commands",
                             Set.of("postgres.monitor.Observer")),
+                    Map.entry(
+                            "a REST document is not read as a map", Set.of("cli.ParsesAResponse")),
+                    Map.entry("a REST document is not read as text", Set.of("cli.ParsesAResponse")),
+                    Map.entry(
+                            "REST clients parse no JSON themselves", Set.of("cli.ParsesAResponse")),
                     Map.entry("one caller of ServiceLoader", Set.of("daemon.LoadsPlugins")),
                     Map.entry(
                             "jqwik can be replaced: one package uses it",

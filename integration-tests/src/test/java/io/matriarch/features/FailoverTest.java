@@ -6,9 +6,10 @@ import io.matriarch.election.Node;
 import io.matriarch.election.Plans;
 import io.matriarch.election.TestCluster;
 import io.matriarch.election.Workload;
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.rest.SnapshotDocument;
 import io.matriarch.lab.LabPlan;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,8 @@ class FailoverTest {
         cluster.await(
                 "current_site in /status",
                 () ->
-                        SnapshotDocument.read(
+                        DocumentCodec.read(
+                                        SnapshotDocument.class,
                                         Json.object(target.request("GET", "/snapshot", "").body()))
                                 .flatMap(
                                         it ->

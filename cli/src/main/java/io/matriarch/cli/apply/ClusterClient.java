@@ -8,9 +8,9 @@ import io.matriarch.cli.client.Sessions;
 import io.matriarch.cli.maintenance.ClusterHealth;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.api.DryRunDocument;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -173,9 +173,9 @@ final class ClusterClient implements AutoCloseable {
                                     Optional.of(body).filter(it -> !it.isEmpty()),
                                     Duration.ofMinutes(1));
             String reason =
-                    response.body().startsWith("{\"possible\"")
-                            ? Json.object(response.body()).get("what").toString()
-                            : response.text();
+                    response.as(DryRunDocument.class)
+                            .map(DryRunDocument::what)
+                            .orElseGet(response::text);
             return response.status() < 300
                     ? Optional.empty()
                     : Optional.of(

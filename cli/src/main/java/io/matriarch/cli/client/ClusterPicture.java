@@ -1,5 +1,6 @@
 package io.matriarch.cli.client;
 
+import io.matriarch.engine.api.ClusterDocument;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.dynamic.ConfigChange;
@@ -9,12 +10,10 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.SyncSites;
-import io.matriarch.engine.rest.ClusterDocument;
 import io.matriarch.engine.rest.ClusterSettings;
 import io.matriarch.spi.Entry;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,26 +29,8 @@ public record ClusterPicture(String cluster, ClusterView view) {
         return ClusterSettings.of(view);
     }
 
-    Map<String, Object> document() {
+    public ClusterDocument document() {
         return ClusterDocument.of(view, settings(), cluster);
-    }
-
-    /** The members of the document, as the tool shows them. */
-    public List<Map<String, Object>> members() {
-        List<Map<String, Object>> members = new ArrayList<>();
-        if (document().get("members") instanceof List<?> documents) {
-            documents.forEach(document -> members.add(member((Map<?, ?>) document)));
-        }
-        return members;
-    }
-
-    private Map<String, Object> member(Map<?, ?> document) {
-        Map<String, Object> member = new LinkedHashMap<>();
-        document.forEach((key, value) -> member.put(String.valueOf(key), value));
-        if (isRestartPending(String.valueOf(member.get("name")))) {
-            member.put("pending_restart", true);
-        }
-        return member;
     }
 
     /**
@@ -89,9 +70,9 @@ public record ClusterPicture(String cluster, ClusterView view) {
 
     /** The lines below the table. */
     public List<String> footer() {
-        Map<String, Object> document = document();
+        ClusterDocument document = document();
         List<String> lines = new ArrayList<>();
-        if (document.containsKey("pause")) {
+        if (document.pause()) {
             lines.add(" Maintenance mode: on");
         }
         procedure(view).forEach(line -> lines.add(" " + line));
@@ -102,16 +83,13 @@ public record ClusterPicture(String cluster, ClusterView view) {
                             + (view.sites().isEmpty() ? "" : " of an allowed site")
                             + " is streaming");
         }
-        HeldWal.of(view.status().optime(), view.status().slots(), settings())
-                .sentences()
-                .forEach(sentence -> lines.add(" " + sentence));
-        if (document.get("scheduled_switchover") instanceof Map<?, ?> switchover) {
-            lines.add(" Switchover scheduled at: " + switchover.get("at"));
-            for (String end : List.of("from", "to")) {
-                if (switchover.containsKey(end)) {
-                    lines.add(String.format("%24s: %s", end, switchover.get(end)));
-                }
-            }
+        document.walHeldBySlots()
+                .forEach((slot, bytes) -> lines.add(" " + HeldWal.sentence(slot, bytes)));
+        if (document.scheduledSwitchover().isPresent()) {
+            ClusterDocument.Switchover switchover = document.scheduledSwitchover().get();
+            lines.add(" Switchover scheduled at: " + switchover.at());
+            switchover.from().ifPresent(name -> lines.add("%24s: %s".formatted("from", name)));
+            switchover.to().ifPresent(name -> lines.add("%24s: %s".formatted("to", name)));
         }
         view.config()
                 .map(ConfigChange::warnings)

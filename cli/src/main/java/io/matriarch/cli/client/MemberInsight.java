@@ -2,11 +2,12 @@ package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.api.JournalDocument;
+import io.matriarch.engine.api.ProblemsDocument;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.codec.ProblemCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Problem;
@@ -15,37 +16,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Questions for the why of things, which only members of this product can answer. */
-public final class MemberInsight {
+/** Requests for explanations and dry runs, which Patroni does not support. */
+public record MemberInsight(CtlSession session, Console console) {
     private static final Duration HEAD_START = Duration.ofMillis(500);
 
-    private final CtlSession session;
-    private final Console console;
-
-    public MemberInsight(CtlSession session, Console console) {
-        this.session = session;
-        this.console = console;
-    }
-
     /**
-     * The answer of the first member that has one.
+     * The first response that has this document. The members are tried in order.
      *
-     * @param sign a key that only such an answer has
-     * @throws CtlError if nobody has one
+     * @param body makes the request a POST
+     * @throws CtlError if no member sends the document
      */
-    public Map<String, Object> first(
+    public RestResponse first(
             List<Member> members,
-            String method,
             String path,
             Optional<Map<String, Object>> body,
-            String sign) {
-        for (Member member : members) {
-            Optional<Map<String, Object>> answer = ask(member, method, path, body, sign);
-            if (answer.isPresent()) {
-                return answer.get();
-            }
-        }
-        throw unanswered();
+            Class<? extends Record> type) {
+        return members.stream()
+                .flatMap(member -> request(member, path, body, type).stream())
+                .findFirst()
+                .orElseThrow(MemberInsight::unanswered);
+    }
+
+    /** Empty if the member sends none. The reason is printed. */
+    public Optional<JournalDocument> journal(Member member) {
+        return request(member, "/explain?history=true", Optional.empty(), JournalDocument.class)
+                .map(response -> response.require(JournalDocument.class));
     }
 
     /**
@@ -60,58 +55,43 @@ public final class MemberInsight {
 
     private Optional<List<Problem>> problemsOf(Member member) {
         try {
-            RestResponse answer = session.api().get(member, "/problems", MemberApi.SHORT);
-            return object(answer.body())
-                    .filter(document -> document.containsKey(ProblemCodec.KEY))
-                    .map(ProblemCodec::read);
+            RestResponse response = session.api().get(member, "/problems", MemberApi.SHORT);
+            return response.as(ProblemsDocument.class).map(ProblemsDocument::problems);
         } catch (NoResponseException e) {
             // The member that responds reports this one as unreachable.
             return Optional.empty();
         }
     }
 
-    /** The error when no member has answered. */
+    /** The error when no member has sent the document. */
     public static CtlError unanswered() {
         return new CtlError(
                 "No member answered the request; it needs a running, reachable Matriarch member");
     }
 
-    /** Empty if that member has no answer; the operator is told why. */
-    public Optional<Map<String, Object>> ask(
+    private Optional<RestResponse> request(
             Member member,
-            String method,
             String path,
             Optional<Map<String, Object>> body,
-            String sign) {
+            Class<? extends Record> type) {
         try {
-            RestResponse answer = session.api().send(member, method, path, body, MemberApi.SHORT);
-            Optional<Map<String, Object>> told =
-                    object(answer.body()).filter(document -> document.containsKey(sign));
-            if (told.isEmpty()) {
-                console.errorLine(member.name() + ": " + refusal(answer));
-                RefusedLogin.explain(console, answer);
+            String method = body.isPresent() ? "POST" : "GET";
+            RestResponse response = session.api().send(member, method, path, body, MemberApi.SHORT);
+            if (response.as(type).isPresent()) {
+                return Optional.of(response);
             }
-            return told;
+            console.errorLine(member.name() + ": " + refusal(response));
+            RefusedLogin.explain(console, response);
         } catch (NoResponseException e) {
             console.errorLine(member.name() + ": no response: " + e.getMessage());
-            return Optional.empty();
         }
+        return Optional.empty();
     }
 
-    /** Every path is a health check to daemons that do not know it, and no change is one. */
-    private static String refusal(RestResponse answer) {
-        boolean unknown = answer.status() == 501 || object(answer.body()).isPresent();
-        return unknown
+    /** For an unknown route, a daemon responds to GET with its status, and to POST with 501. */
+    private static String refusal(RestResponse response) {
+        return response.status() == 501 || response.as(StatusDocument.class).isPresent()
                 ? "its daemon does not support this request"
-                : answer.status() + " " + answer.text().lines().findFirst().orElse("");
-    }
-
-    private static Optional<Map<String, Object>> object(String text) {
-        try {
-            return Optional.of(Json.object(text));
-        } catch (IllegalArgumentException e) {
-            // A page or a sentence: not what was asked for.
-            return Optional.empty();
-        }
+                : response.status() + " " + response.text().lines().findFirst().orElse("");
     }
 }

@@ -1,6 +1,8 @@
 package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.api.SnapshotDocument;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
@@ -8,14 +10,11 @@ import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
-import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Term;
-import io.matriarch.engine.rest.SnapshotDocument;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class MemberSnapshots {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     /** The age of the state of a member that has not read the DCS since its start. */
-    private static final Duration NEVER_READ = ChronoUnit.FOREVER.getDuration();
+    private static final long NEVER_READ = Long.MAX_VALUE;
 
     private final MemberApi api;
     private final String path;
@@ -79,7 +78,7 @@ public final class MemberSnapshots {
 
         /** For the operator, if it is not fresh. */
         String sentence() {
-            if (document.age().equals(NEVER_READ)) {
+            if (document.age() == NEVER_READ) {
                 return "The DCS is unreachable. Showing the members that the member at "
                         + address
                         + " knew before its start, with their current status.";
@@ -87,7 +86,7 @@ public final class MemberSnapshots {
             return "The DCS is unreachable. Showing the state that the member at "
                     + address
                     + " read "
-                    + document.age().toSeconds()
+                    + document.age()
                     + " s ago, updated with the current status of each member.";
         }
     }
@@ -145,7 +144,7 @@ public final class MemberSnapshots {
             if (answer.status() == 503) {
                 return savedMembers(address);
             }
-            return SnapshotDocument.read(Json.object(answer.body()))
+            return answer.read(SnapshotDocument.class)
                     .filter(document -> document.path().equals(path))
                     .map(document -> new Told(address, document));
         } catch (NoResponseException | IllegalArgumentException | CtlError e) {
@@ -157,17 +156,19 @@ public final class MemberSnapshots {
 
     /** A member that has started without the DCS knows the other members from its saved term. */
     private Optional<Told> savedMembers(String address) throws NoResponseException {
-        String status = api.get(address, "/patroni", PATIENCE).body();
+        Optional<StatusDocument> status =
+                api.get(address, "/patroni", PATIENCE).as(StatusDocument.class);
         Optional<ElectionReport> report =
-                ClusterCodec.peerStatus(status)
-                        .flatMap(PeerStatus::election)
+                status.flatMap(StatusDocument::election)
                         .filter(it -> it.path().equals(Optional.of(path)));
-        if (report.isEmpty() || !(Json.object(status).get("patroni") instanceof Map<?, ?> about)) {
+        Optional<String> sender =
+                status.flatMap(StatusDocument::patroni).flatMap(StatusDocument.Identity::name);
+        if (report.isEmpty() || sender.isEmpty()) {
             return Optional.empty();
         }
         String prefix = EntryKind.MEMBER.key();
-        Map<String, String> keys = new TreeMap<>();
-        keys.put(prefix + about.get("name"), Json.compact(Map.of("api_url", address)));
+        Map<String, Object> keys = new TreeMap<>();
+        keys.put(prefix + sender.get(), Json.compact(Map.of("api_url", address)));
         Map<String, Term.Identity> saved =
                 report.get().term().map(Term::members).orElseGet(TreeMap::new);
         saved.forEach(
@@ -176,8 +177,7 @@ public final class MemberSnapshots {
                                 prefix + name,
                                 Json.compact(
                                         Map.of("api_url", it.apiUrl(), "conn_url", it.connUrl()))));
-        Snapshot snapshot = SnapshotDocument.snapshot(keys);
-        return Optional.of(
-                new Told(address, new SnapshotDocument(path, false, NEVER_READ, snapshot)));
+
+        return Optional.of(new Told(address, new SnapshotDocument(path, false, NEVER_READ, keys)));
     }
 }

@@ -4,7 +4,6 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Member;
 import java.util.Comparator;
@@ -64,7 +63,7 @@ public record RetainedConfig(String member, Map<String, Object> document) {
         try {
             RestResponse answer = api.get(member, "/config?retained=true", MemberApi.SHORT);
             return answer.isSuccess()
-                    ? Optional.of(new RetainedConfig(member.name(), Json.object(answer.body())))
+                    ? Optional.of(new RetainedConfig(member.name(), answer.json()))
                     : Optional.empty();
         } catch (NoResponseException | IllegalArgumentException e) {
             // The other members decide. If none responds, the command reports the missing key.

@@ -1,8 +1,8 @@
 package io.matriarch.cli.client;
 
+import io.matriarch.engine.api.ClusterDocument;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.rest.ClusterDocument;
 import java.util.List;
 import java.util.Optional;
 

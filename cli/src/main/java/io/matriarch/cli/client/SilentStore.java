@@ -1,14 +1,14 @@
 package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.api.SnapshotDocument;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
-import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.rest.SnapshotDocument;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
@@ -44,40 +44,30 @@ final class SilentStore {
     private ClusterView updated(MemberApi api) {
         known.entries().forEach((kind, entry) -> texts.put(kind.key(), entry.text()));
         List<Member> members = List.copyOf(ClusterCodec.view(known).members().values());
-        List<Optional<Map<String, Object>>> answers =
-                AtOnce.ask(members, member -> status(member, api));
+        List<Optional<StatusDocument>> answers = AtOnce.ask(members, member -> status(member, api));
         for (int i = 0; i < members.size(); i++) {
             update(members.get(i).name(), answers.get(i));
         }
         return ClusterCodec.view(SnapshotDocument.snapshot(texts));
     }
 
-    private static Optional<Map<String, Object>> status(Member member, MemberApi api) {
+    private static Optional<StatusDocument> status(Member member, MemberApi api) {
         try {
-            RestResponse answer = api.get(member, "/patroni", PATIENCE);
-            return Optional.of(Json.object(answer.body()));
-        } catch (NoResponseException | IllegalArgumentException | CtlError e) {
+            return api.get(member, "/patroni", PATIENCE).as(StatusDocument.class);
+        } catch (NoResponseException | CtlError e) {
             // Shown as a member that gives no answer.
             return Optional.empty();
         }
     }
 
-    private void update(String name, Optional<Map<String, Object>> status) {
+    private void update(String name, Optional<StatusDocument> status) {
         Map<String, Object> fields = record(name);
         List.of("replication_state", "xlog_location", "receive_lsn", "replay_lsn")
                 .forEach(fields::remove);
         if (status.isEmpty()) {
             fields.put("state", "no answer");
         } else {
-            for (String key : List.of("state", "role", "timeline", "replication_state")) {
-                Optional.ofNullable(status.get().get(key))
-                        .ifPresent(value -> fields.put(key, value));
-            }
-            putPositions(fields, status.get());
-            if (status.get().get("matriarch") instanceof Map<?, ?> own
-                    && own.get("failsafe") instanceof String sentence) {
-                fields.put(FAILSAFE, sentence);
-            }
+            putStatus(fields, status.get());
             if (known.leader().filter(name::equals).isPresent()) {
                 updateLeader(fields);
             }
@@ -94,19 +84,21 @@ final class SilentStore {
         }
     }
 
-    private static void putPositions(Map<String, Object> fields, Map<String, Object> status) {
-        if (status.get("xlog") instanceof Map<?, ?> xlog) {
-            put(fields, "xlog_location", xlog.get("location"));
-            put(fields, "xlog_location", xlog.get("received_location"));
-            put(fields, "receive_lsn", xlog.get("received_location"));
-            put(fields, "replay_lsn", xlog.get("replayed_location"));
-        }
+    private static void putStatus(Map<String, Object> fields, StatusDocument status) {
+        status.state().ifPresent(state -> fields.put("state", state));
+        status.role().ifPresent(role -> fields.put("role", role));
+        status.timeline().ifPresent(timeline -> fields.put("timeline", timeline));
+        status.replicationState().ifPresent(state -> fields.put("replication_state", state));
+        status.xlog().ifPresent(wal -> putPositions(fields, wal));
+        status.matriarch()
+                .flatMap(StatusDocument.Extension::failsafe)
+                .ifPresent(sentence -> fields.put(FAILSAFE, sentence));
     }
 
-    private static void put(Map<String, Object> fields, String key, Object position) {
-        if (position instanceof Number) {
-            fields.put(key, position);
-        }
+    private static void putPositions(Map<String, Object> fields, StatusDocument.Wal wal) {
+        wal.received().or(wal::written).ifPresent(lsn -> fields.put("xlog_location", lsn.bytes()));
+        wal.receivedLocation().ifPresent(bytes -> fields.put("receive_lsn", bytes));
+        wal.replayedLocation().ifPresent(bytes -> fields.put("replay_lsn", bytes));
     }
 
     /** The others' lag counts from what the leader has now. */

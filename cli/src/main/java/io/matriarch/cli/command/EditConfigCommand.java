@@ -11,12 +11,12 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.TextEditor;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.engine.api.ConfigProblem;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.codec.InputLimits;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -170,7 +169,7 @@ final class EditConfigCommand extends CtlCommand {
                                     Optional.of(after),
                                     PATIENCE);
             if (answer.status() == UNUSABLE) {
-                throw new CtlError(problems(answer.text()));
+                throw new CtlError(problems(answer));
             }
         } catch (NoResponseException e) {
             console()
@@ -181,12 +180,10 @@ final class EditConfigCommand extends CtlCommand {
         }
     }
 
-    private static String problems(String body) {
-        return body.startsWith("[") && Json.value(body) instanceof List<?> all
-                ? all.stream()
-                        .map(each -> each instanceof Map<?, ?> map ? "" + map.get("problem") : "")
-                        .collect(Collectors.joining("\n"))
-                : body;
+    private static String problems(RestResponse response) {
+        List<String> all =
+                response.asList(ConfigProblem.class).stream().map(ConfigProblem::problem).toList();
+        return all.isEmpty() ? response.text() : String.join("\n", all);
     }
 
     private Map<String, Object> changed(Map<String, Object> before, String name)

@@ -5,24 +5,24 @@ import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.MemberInsight;
 import io.matriarch.cli.option.OutputFormat;
 import io.matriarch.cli.terminal.CtlError;
-import io.matriarch.cli.terminal.RowPrinter;
 import io.matriarch.cli.terminal.Verdict;
-import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.cli.view.DocumentPrinter;
 import io.matriarch.cli.view.ExplanationText;
 import io.matriarch.cli.view.HistoryText;
 import io.matriarch.cli.view.ProblemText;
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.codec.ProblemCodec;
+import io.matriarch.engine.api.ExplanationDocument;
+import io.matriarch.engine.api.JournalDocument;
+import io.matriarch.engine.api.ProblemsDocument;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.model.RoleChange;
 import io.matriarch.spi.DcsException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -127,36 +127,22 @@ final class ExplainCommand extends CtlCommand {
                             asked.remove(named);
                             asked.add(0, named);
                         });
-        Map<String, Object> told =
-                insight.first(asked, "GET", "/explain", Optional.empty(), "told_by");
-        print(
-                told,
-                "members",
-                WHO_COULD,
-                () ->
-                        new ExplanationText(told, surroundings().clock())
-                                .lines(member, ClusterPicture.procedure(view)));
+        RestResponse response =
+                insight.first(asked, "/explain", Optional.empty(), ExplanationDocument.class);
+        ExplanationDocument document = response.require(ExplanationDocument.class);
+        List<String> text =
+                new ExplanationText(document, surroundings().clock())
+                        .lines(member, ClusterPicture.procedure(view));
+        printer("members", WHO_COULD).printUnchanged(response, text);
         return Verdict.DONE;
     }
 
     /** With a member's name, the problems of the other members do not count. */
     private Verdict check(List<Problem> all, String cluster, Optional<String> member) {
-        List<Problem> problems =
-                all.stream()
-                        .filter(
-                                it ->
-                                        member.isEmpty()
-                                                || it.member().isEmpty()
-                                                || it.member().equals(member))
-                        .toList();
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("status", ProblemCodec.status(problems));
-        document.put(ProblemCodec.KEY, ProblemCodec.values(problems));
-        print(
-                document,
-                ProblemCodec.KEY,
-                PROBLEM_COLUMNS,
-                new ProblemText(cluster, problems, surroundings().clock())::check);
+        List<Problem> problems = new ArrayList<>(all);
+        member.ifPresent(name -> problems.removeIf(it -> !it.member().orElse(name).equals(name)));
+        List<String> text = new ProblemText(cluster, problems, surroundings().clock()).check();
+        printer("problems", PROBLEM_COLUMNS).print(ProblemsDocument.of("", "", problems), text);
         return problems.stream()
                 .map(
                         it ->
@@ -166,61 +152,24 @@ final class ExplainCommand extends CtlCommand {
                 .reduce(Verdict.DONE, Verdict::worse);
     }
 
+    private DocumentPrinter printer(String rows, List<String> columns) {
+        return new DocumentPrinter(console(), format.format(), rows, columns);
+    }
+
     /** What each member wrote down, in the order of their clocks. */
     private Verdict history(MemberInsight insight, ClusterView view, Optional<String> member) {
-        List<Map<String, Object>> changes = new ArrayList<>();
+        List<RoleChange> changes = new ArrayList<>();
         Verdict verdict = Verdict.DONE;
         for (Member one : view.members().values()) {
             if (member.map(one.name()::equals).orElse(true)) {
-                Optional<Map<String, Object>> told =
-                        insight.ask(
-                                one, "GET", "/explain?history=true", Optional.empty(), "changes");
-                told.map(document -> ExplanationText.objects(document.get("changes")))
-                        .ifPresent(changes::addAll);
-                verdict = told.isPresent() ? verdict : Verdict.UNKNOWN;
+                Optional<JournalDocument> journal = insight.journal(one);
+                journal.ifPresent(it -> changes.addAll(it.changes()));
+                verdict = journal.isPresent() ? verdict : Verdict.UNKNOWN;
             }
         }
-        List<Map<String, Object>> sorted = HistoryText.sorted(changes);
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("changes", sorted);
-        print(
-                document,
-                "changes",
-                WHAT_BECAME,
-                () -> new HistoryText(surroundings().clock()).lines(sorted));
+        changes.sort(Comparator.comparing(RoleChange::at));
+        List<String> text = new HistoryText(surroundings().clock()).lines(changes);
+        printer("changes", WHAT_BECAME).print(new JournalDocument(changes), text);
         return verdict;
-    }
-
-    private interface Text {
-        List<String> lines();
-    }
-
-    /**
-     * @param rows the key of the list that makes a table
-     */
-    private void print(Map<String, Object> document, String rows, List<String> columns, Text text) {
-        switch (format.format()) {
-            case JSON -> console().line(Json.spaced(document));
-            case YAML, YML -> console().line(YamlText.block(document));
-            case TSV -> console().line(table(ExplanationText.objects(document.get(rows)), columns));
-            default -> text.lines().forEach(console()::line);
-        }
-    }
-
-    private static String table(List<Map<String, Object>> objects, List<String> columns) {
-        List<Map<String, Object>> rows = new ArrayList<>();
-        for (Map<String, Object> object : objects) {
-            Map<String, Object> row = new LinkedHashMap<>();
-            for (String column : columns) {
-                Object value = object.getOrDefault(column, "");
-                row.put(
-                        column,
-                        value instanceof List<?> items
-                                ? String.join("; ", items.stream().map(String::valueOf).toList())
-                                : value);
-            }
-            rows.add(row);
-        }
-        return new RowPrinter(columns, rows).tsv();
     }
 }

@@ -6,10 +6,10 @@ import io.matriarch.cli.flow.MemberSelection;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.MemberChoice;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
@@ -118,11 +118,10 @@ final class ReinitCommand extends CtlCommand {
         while (!waiting.isEmpty()) {
             surroundings().nap().take(POLL);
             for (Member member : List.copyOf(waiting)) {
-                Map<String, Object> status = status(session, member);
-                CopyProgress.of(status.get(CopyProgress.KEY))
+                Optional<StatusDocument> status = status(session, member);
+                status.flatMap(StatusDocument::matriarchCopy)
                         .ifPresent(progress -> reportCheckpoint(member, progress));
-                Optional<String> state =
-                        Optional.ofNullable(status.get("state")).map(Object::toString);
+                Optional<String> state = status.flatMap(StatusDocument::state);
                 if (state.isEmpty() || IN_PROGRESS.contains(state.get())) {
                     pollsDown.remove(member.name());
                 } else if (STARTED.contains(state.get())) {
@@ -153,15 +152,15 @@ final class ReinitCommand extends CtlCommand {
     }
 
     /** Empty if the member gives no usable answer, which says nothing about the base backup. */
-    private Map<String, Object> status(CtlSession session, Member member) {
+    private Optional<StatusDocument> status(CtlSession session, Member member) {
         try {
             RestResponse answer = session.api().get(member, "/patroni", MemberApi.SHORT);
-            return Json.object(answer.body());
+            return answer.read(StatusDocument.class);
         } catch (NoResponseException | IllegalArgumentException e) {
             if (options().debug()) {
                 console().trace(e);
             }
-            return Map.of();
+            return Optional.empty();
         }
     }
 }

@@ -3,14 +3,13 @@ package io.matriarch.cli.command;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.model.Member;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -65,15 +64,14 @@ final class VersionCommand extends CtlCommand {
     private Line answer(CtlSession session, Member member) {
         try {
             RestResponse answer = session.api().get(member, "/patroni", MemberApi.SHORT);
-            if (!answer.body().stripLeading().startsWith("{")) {
+            Optional<StatusDocument> status = answer.as(StatusDocument.class);
+            if (status.isEmpty()) {
                 return failure(
                         member, "status code=" + answer.status() + ", (" + answer.text() + ")");
             }
-            Map<String, Object> status = Json.object(answer.body());
-            return new Line(
-                    member.name() + ": " + versions(status) + matriarchVersion(status),
-                    Verdict.DONE);
-        } catch (NoResponseException | IllegalArgumentException e) {
+
+            return new Line(member.name() + ": " + versions(status.get()), Verdict.DONE);
+        } catch (NoResponseException e) {
             return failure(member, e.getMessage());
         }
     }
@@ -82,32 +80,20 @@ final class VersionCommand extends CtlCommand {
         return new Line(member.name() + ": failed to get version: " + reason, Verdict.REFUSED);
     }
 
-    /** Comes last, so that the other fields keep their positions. Left out under Patroni's name. */
-    private String matriarchVersion(Map<String, Object> status) {
-        return surroundings().isStrictByName()
-                        && status.get("matriarch") instanceof Map<?, ?> own
-                        && own.get("version") instanceof String version
-                ? " (Matriarch " + version + ")"
-                : "";
-    }
-
     private Verdict show(Line line) {
         console().line(line.text());
         return line.verdict();
     }
 
-    private static String versions(Map<String, Object> status) {
-        Object version = status.get("patroni") instanceof Map<?, ?> map ? map.get("version") : null;
-        String text = "Patroni " + (version == null ? "unknown" : version);
-        return status.get("server_version") instanceof Number number
-                ? text + " PostgreSQL " + postgres(number.intValue())
-                : text;
-    }
-
-    /** 150018 is 15.18; before version 10 there were three parts: 90624 is 9.6.24. */
-    private static String postgres(int number) {
-        int major = number / 10000;
-        int rest = number % 10000;
-        return major >= 10 ? major + "." + rest : major + "." + rest / 100 + "." + rest % 100;
+    /** Matriarch's version comes last, so that the other fields keep their positions. */
+    private String versions(StatusDocument status) {
+        return "Patroni "
+                + status.patroni().flatMap(StatusDocument.Identity::version).orElse("unknown")
+                + status.postgresVersion().map(" PostgreSQL "::concat).orElse("")
+                + status.matriarch()
+                        .flatMap(StatusDocument.Extension::version)
+                        .filter(any -> surroundings().isStrictByName())
+                        .map(version -> " (Matriarch " + version + ")")
+                        .orElse("");
     }
 }

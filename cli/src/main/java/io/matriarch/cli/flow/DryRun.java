@@ -7,6 +7,7 @@ import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.OperatorTime;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.view.ExplanationText;
+import io.matriarch.engine.api.DryRunDocument;
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.model.ClusterView;
 import java.util.LinkedHashMap;
@@ -38,21 +39,21 @@ public final class DryRun {
                 .ifPresent(at -> body.put("scheduled_at", IsoTime.text(at)));
         Console console = surroundings.console();
         // To a daemon that does not know dry runs the usual path would be the real request.
-        Map<String, Object> told =
+        DryRunDocument result =
                 new MemberInsight(session, console)
                         .first(
                                 view.leaderFirst(),
-                                "POST",
                                 wish.switchover() ? "/explain" : "/explain?failover=true",
                                 Optional.of(body),
-                                "possible");
-        boolean possible = Boolean.TRUE.equals(told.get("possible"));
+                                DryRunDocument.class)
+                        .require(DryRunDocument.class);
+        boolean possible = result.possible();
         console.line(
                 (wish.switchover() ? "Switchover" : "Failover")
                         + (possible ? " is possible: " : " is not possible: ")
-                        + told.get("what"));
-        console.line("Possible data loss: " + told.get("loss"));
-        ExplanationText.members(told, Optional.empty()).forEach(console::line);
+                        + result.what());
+        console.line("Possible data loss: " + result.loss());
+        ExplanationText.members(result.members(), Optional.empty()).forEach(console::line);
         console.line("This was a dry run: nothing was changed.");
         return possible ? Verdict.DONE : Verdict.REFUSED;
     }

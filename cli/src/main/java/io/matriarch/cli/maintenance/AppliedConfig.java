@@ -6,7 +6,6 @@ import io.matriarch.cli.client.Surroundings;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
@@ -59,9 +58,9 @@ public final class AppliedConfig {
         if (!status.state().equals("running")) {
             return false;
         }
-        if (status.isPatroni()) {
+        if (status.document().isPatroni()) {
             Set<Long> seen = readings.computeIfAbsent(member.name(), name -> new HashSet<>());
-            seen.add(status.dcsLastSeen());
+            seen.add(status.document().dcsLastSeen());
             return seen.size() < PATRONI_READINGS;
         }
         try {
@@ -69,7 +68,7 @@ public final class AppliedConfig {
             RestResponse answer =
                     session.api().get(member, "/config?applied=true", MemberApi.SHORT);
             return answer.status() != 200
-                    || !MaintenanceRunCodec.without(Json.object(answer.body())).equals(wanted);
+                    || !MaintenanceRunCodec.without(answer.json()).equals(wanted);
         } catch (NoResponseException | IllegalArgumentException e) {
             return true;
         }

@@ -66,7 +66,7 @@ public record ClusterHealth(ClusterView view, Map<String, MemberStatus> statuses
         if (!status.state().equals("running")) {
             return Optional.of(name + " is not running (state: " + status.state() + ")");
         }
-        return mustKeepUp(name) && !status.isStreaming()
+        return mustKeepUp(name) && !status.document().isStreaming()
                 ? Optional.of(name + " is not streaming")
                 : Optional.empty();
     }

@@ -7,11 +7,12 @@ import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.view.ExplanationText;
+import io.matriarch.engine.api.CandidateStatus;
+import io.matriarch.engine.api.ExplanationDocument;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 
 /** Waits for a leader election, and prints the leader or the members' reasons why there is none. */
@@ -58,24 +59,27 @@ public record ElectionOutcome(CtlSession session, Console console, Surroundings.
         return settings.loopWait().plus(settings.retryTimeout()).plus(settings.ttl());
     }
 
-    private void printLeader(Object name) {
+    private void printLeader(String name) {
         console.line(name + " is the leader.");
     }
 
     private void printReasons(ClusterView view) {
-        Map<String, Object> explanation =
+        ExplanationDocument explanation =
                 new MemberInsight(session, console)
-                        .first(view.leaderFirst(), "GET", "/explain", Optional.empty(), "told_by");
+                        .first(
+                                view.leaderFirst(),
+                                "/explain",
+                                Optional.empty(),
+                                ExplanationDocument.class)
+                        .require(ExplanationDocument.class);
         // The election may have ended since the last poll.
-        if (explanation.get("leader") instanceof Map<?, ?> leader) {
-            printLeader(leader.get("name"));
+        if (explanation.leader().isPresent()) {
+            printLeader(explanation.leader().get().name());
             return;
         }
         console.line("The cluster has no leader.");
-        ExplanationText.members(explanation, Optional.empty()).forEach(console::line);
-        boolean hasCandidate =
-                ExplanationText.objects(explanation.get("members")).stream()
-                        .anyMatch(member -> Boolean.TRUE.equals(member.get("eligible")));
+        ExplanationText.members(explanation.members(), Optional.empty()).forEach(console::line);
+        boolean hasCandidate = explanation.members().stream().anyMatch(CandidateStatus::eligible);
         console.line(hasCandidate ? "Follow the election with matriarchctl explain." : DATA_LOSS);
     }
 }

@@ -2,15 +2,15 @@ package io.matriarch.cli.maintenance;
 
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.api.LoginCheckDocument;
+import io.matriarch.engine.api.RestartCheckDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,26 +21,28 @@ public record MemberCheckApi(MemberApi api) {
 
     /** The logins that these members would need after a failover, and that are rejected now. */
     public List<LoginRejection> rejectedLogins(List<Member> members) {
-        return AtOnce.ask(members, member -> post(member, "/login-check")).stream()
-                .flatMap(response -> LoginRejection.read(response).stream())
+        return AtOnce.ask(members, it -> post(it, "/login-check", LoginCheckDocument.class))
+                .stream()
+                .flatMap(Optional::stream)
+                .flatMap(document -> document.rejections().stream())
                 .toList();
     }
 
     /** Why the member's PostgreSQL would not start again. */
-    List<?> restartErrors(Member member) {
-        return post(member, "/restart-check").get("errors") instanceof List<?> errors
-                ? errors
-                : List.of();
+    List<String> restartErrors(Member member) {
+        return post(member, "/restart-check", RestartCheckDocument.class)
+                .map(RestartCheckDocument::errors)
+                .orElse(List.of());
     }
 
-    private Map<String, Object> post(Member member, String path) {
+    private <T extends Record> Optional<T> post(Member member, String path, Class<T> type) {
         try {
             RestResponse response = api.send(member, "POST", path, Optional.empty(), TIMEOUT);
             if (response.status() != 200 && !UNKNOWN_ROUTE.contains(response.status())) {
                 throw new CtlError(
                         "Could not check %s: %s".formatted(member.name(), response.text()));
             }
-            return response.status() == 200 ? Json.object(response.body()) : Map.of();
+            return response.status() == 200 ? response.read(type) : Optional.empty();
         } catch (NoResponseException | IllegalArgumentException e) {
             throw new CtlError(
                     "Could not check %s: %s".formatted(member.name(), e.getMessage()), e);

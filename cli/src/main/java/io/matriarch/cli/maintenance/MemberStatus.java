@@ -1,28 +1,31 @@
 package io.matriarch.cli.maintenance;
 
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.ClusterCodec;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.LogicalSlots;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.PendingChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
 
 /**
  * A member's response to {@code GET /patroni}, which is more recent than its key in the DCS.
  *
- * @param failure why there is no response; the fields are then empty
+ * @param failure why there is no response; the document is then empty
  */
-record MemberStatus(Map<String, Object> fields, Optional<String> failure) {
+record MemberStatus(StatusDocument document, Optional<String> failure) {
     /** A standby cannot replay WAL with a lower value than the primary has. */
     private static final List<String> LIMITS =
             List.of(
@@ -34,83 +37,73 @@ record MemberStatus(Map<String, Object> fields, Optional<String> failure) {
 
     static MemberStatus of(MemberApi api, Member member) {
         try {
-            RestResponse answer = api.get(member, "/patroni", MemberApi.SHORT);
-            return answer.body().startsWith("{")
-                    ? new MemberStatus(Json.object(answer.body()), Optional.empty())
-                    : failed("HTTP status " + answer.status());
-        } catch (NoResponseException | IllegalArgumentException e) {
+            RestResponse response = api.get(member, "/patroni", MemberApi.SHORT);
+            return response.as(StatusDocument.class)
+                    .map(document -> new MemberStatus(document, Optional.empty()))
+                    .orElseGet(() -> failed("HTTP status " + response.status()));
+        } catch (NoResponseException e) {
             return failed(e.getMessage());
         }
     }
 
+    /** A member key has the same fields for a pending restart. */
+    static MemberStatus ofKey(Map<String, Object> key) {
+        return new MemberStatus(
+                DocumentCodec.read(StatusDocument.class, key).orElseThrow(), Optional.empty());
+    }
+
     private static MemberStatus failed(String reason) {
-        return new MemberStatus(Map.of(), Optional.of(reason));
+        return new MemberStatus(ofKey(Map.of()).document(), Optional.of(reason));
     }
 
     String state() {
-        return String.valueOf(fields.getOrDefault("state", "unknown"));
-    }
-
-    boolean isPatroni() {
-        return !fields.containsKey("matriarch");
-    }
-
-    boolean isPrimary() {
-        return section("xlog").containsKey("location");
-    }
-
-    boolean isStreaming() {
-        return "streaming".equals(fields.get("replication_state"));
+        return document.state().orElse("unknown");
     }
 
     /** What keeps the member from leading, as the election reads it from this response. */
     Optional<PeerStatus.Impediment> impediment() {
-        return asPeer().flatMap(PeerStatus::impediment);
+        return document.peerStatus().flatMap(PeerStatus::impediment);
     }
 
     /** The leader's logical slots of which the member has no usable copy. */
     List<String> missingSlots(LogicalSlots slots) {
-        return asPeer().map(slots::missingOn).orElse(List.of());
+        return document.peerStatus().map(slots::missingOn).orElse(List.of());
     }
 
-    private Optional<PeerStatus> asPeer() {
-        return ClusterCodec.peerStatus(Json.compact(fields));
-    }
-
-    /** Changes with every start of PostgreSQL. */
+    /** Changes with every start of PostgreSQL. Stored runs have "null" for a stopped server. */
     String startTime() {
-        return String.valueOf(fields.get("postmaster_start_time"));
-    }
-
-    /** When the member last read the DCS, in seconds on its own clock. */
-    long dcsLastSeen() {
-        return number(fields.get("dcs_last_seen"));
+        return document.postmasterStartTime().orElse("null");
     }
 
     /** The WAL position of a primary, or the replay position of a standby. */
     long position() {
-        return number(section("xlog").get(isPrimary() ? "location" : "replayed_location"));
+        return document.xlog()
+                .flatMap(wal -> wal.written().or(wal::replayed))
+                .orElse(Lsn.ZERO)
+                .bytes();
     }
 
     /** Such as {@code 15.18}. */
     String version() {
-        long number = number(fields.get("server_version"));
-        return number / 10000 + "." + number % 10000;
+        return document.postgresVersion().orElse("unknown");
     }
 
     boolean isRestartPending() {
-        return Boolean.TRUE.equals(fields.get("pending_restart"));
+        return document.pendingRestart();
     }
 
     Set<String> pendingParameters() {
-        return new TreeSet<>(section("pending_restart_reason").keySet());
+        return new TreeSet<>(document.pendingRestartReason().keySet());
     }
 
     /** Such as {@code max_connections: 100 -> 200}. */
     String pendingChanges() {
-        return pendingParameters().stream()
-                .map(name -> name + ": " + value(name, "old") + " -> " + value(name, "new"))
-                .collect(Collectors.joining(", "));
+        StringJoiner text = new StringJoiner(", ");
+        new TreeMap<>(document.pendingRestartReason())
+                .forEach(
+                        (name, it) ->
+                                text.add(name + ": " + it.oldValue() + " -> " + it.newValue()));
+        return text.toString();
     }
 
     /** The pending changes that must reach the primary before the standbys. */
@@ -123,30 +116,16 @@ record MemberStatus(Map<String, Object> fields, Optional<String> failure) {
         return limits((running, configured) -> configured > running);
     }
 
-    private List<String> limits(BiPredicate<Long, Long> change) {
+    private List<String> limits(BiPredicate<Long, Long> direction) {
+        Map<String, PendingChange> pending = document.pendingRestartReason();
         return LIMITS.stream()
-                .filter(
-                        name -> {
-                            Optional<Long> running = GucNumber.integer(value(name, "old"), "");
-                            Optional<Long> configured = GucNumber.integer(value(name, "new"), "");
-                            return running.isPresent()
-                                    && configured.isPresent()
-                                    && change.test(running.get(), configured.get());
-                        })
+                .filter(name -> pending.containsKey(name) && goes(direction, pending.get(name)))
                 .toList();
     }
 
-    private String value(String parameter, String age) {
-        return section("pending_restart_reason").get(parameter) instanceof Map<?, ?> change
-                ? String.valueOf(change.get(age + "_value"))
-                : "";
-    }
-
-    private Map<String, Object> section(String key) {
-        return fields.get(key) instanceof Map<?, ?> map ? Json.keyed(map) : Map.of();
-    }
-
-    private static long number(Object value) {
-        return value instanceof Number number ? number.longValue() : 0;
+    private static boolean goes(BiPredicate<Long, Long> direction, PendingChange change) {
+        Optional<Long> from = GucNumber.integer(change.oldValue(), "");
+        Optional<Long> to = GucNumber.integer(change.newValue(), "");
+        return from.isPresent() && to.isPresent() && direction.test(from.get(), to.get());
     }
 }

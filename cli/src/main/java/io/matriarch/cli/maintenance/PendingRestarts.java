@@ -7,7 +7,6 @@ import io.matriarch.engine.model.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /** Selects the members for {@code restart --pending} without {@code --rolling}. */
 public final class PendingRestarts {
@@ -38,7 +37,7 @@ public final class PendingRestarts {
             MemberStatus status =
                     asked.contains(member)
                             ? MemberStatus.of(session.api(), member)
-                            : new MemberStatus(picture.record(member.name()), Optional.empty());
+                            : MemberStatus.ofKey(picture.record(member.name()));
             if (status.isRestartPending() || picture.isRestartPending(member.name())) {
                 pending.add(member);
                 raises |= !status.raisedLimits().isEmpty();

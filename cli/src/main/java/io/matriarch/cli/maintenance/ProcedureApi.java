@@ -4,9 +4,9 @@ import io.matriarch.cli.client.AtOnce;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.procedure.MemberProgress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,27 +20,34 @@ import java.util.function.Function;
  * @param route such as {@code /upgrade}
  */
 public record ProcedureApi(MemberApi api, ClusterView view, String route) {
-    /** One member's JSON, or why there is none. */
-    public record Response(String member, Map<String, Object> json, Optional<String> failure) {}
+    /** One member's document, or why there is none. */
+    public record Response<T>(String member, Optional<T> document, Optional<String> failure) {}
 
-    public static List<Response> ask(
-            List<String> members, Function<String, Map<String, Object>> request) {
+    /** Runs the request for all these members at once. */
+    public static <T extends Record> List<Response<T>> ask(
+            List<String> members, Class<T> type, Function<String, RestResponse> request) {
         return AtOnce.ask(
                 members,
                 name -> {
                     try {
-                        return new Response(name, request.apply(name), Optional.empty());
+                        return new Response<>(
+                                name,
+                                Optional.of(request.apply(name).require(type)),
+                                Optional.empty());
                     } catch (StepFailure e) {
-                        return new Response(name, Map.of(), Optional.of(e.getMessage()));
+                        return new Response<>(name, Optional.empty(), Optional.of(e.getMessage()));
                     }
                 });
     }
 
-    public List<Response> progress(List<String> members) {
-        return ask(members, name -> post(name, "progress", Map.of(), MemberApi.SHORT));
+    public List<Response<MemberProgress>> progress(List<String> members) {
+        return ask(
+                members,
+                MemberProgress.class,
+                name -> post(name, "progress", Map.of(), MemberApi.SHORT));
     }
 
-    public Map<String, Object> post(
+    public RestResponse post(
             String member, String step, Map<String, Object> arguments, Duration limit) {
         Map<String, Object> body = new HashMap<>(arguments);
         body.put("step", step);
@@ -52,7 +59,7 @@ public record ProcedureApi(MemberApi api, ClusterView view, String route) {
         if (answer.status() != 200) {
             throw new StepFailure(member + ": " + answer.text());
         }
-        return Json.object(answer.body());
+        return answer;
     }
 
     public RestResponse send(

@@ -149,7 +149,7 @@ public final class RollingRestart implements Procedure {
             if (member.scheduledRestart().isPresent()) {
                 plan.obstacle(member.name() + " has a scheduled restart; flush it first");
             }
-            if (!health.status(member.name()).isPatroni()) {
+            if (!health.status(member.name()).document().isPatroni()) {
                 refusedAccess(member, picture).ifPresent(plan::obstacle);
             }
         }

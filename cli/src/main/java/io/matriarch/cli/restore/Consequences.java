@@ -4,7 +4,8 @@ import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.cli.maintenance.StepFailure;
-import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.api.StepDocuments;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SyncSites;
 import io.matriarch.engine.restore.DataSet;
@@ -70,7 +71,7 @@ record Consequences(
                     .leader()
                     .filter(any -> timeline > 0)
                     .map(leader -> ask(leader, "commits", Map.of("timeline", timeline)))
-                    .map(response -> ": so far " + response.required("summary"))
+                    .map(it -> ": so far " + it.require(StepDocuments.Commits.class).summary())
                     .orElse("");
         } catch (StepFailure e) {
             return " (could not count them on " + e.getMessage() + ")";
@@ -85,7 +86,8 @@ record Consequences(
                 "Subscriptions will be disabled. Unlogged tables will be empty, and --rollback does not bring their rows back.");
         if (order.goal() == RestoreOrder.Goal.PROMOTE && options.target().isEmpty()) {
             try {
-                ask(order.host(), "effects", Map.of()).texts("notes").forEach(plan::note);
+                RestResponse response = ask(order.host(), "effects", Map.of());
+                response.require(StepDocuments.Effects.class).notes().forEach(plan::note);
             } catch (StepFailure e) {
                 plan.note("Could not check the restored data on " + e.getMessage() + ".");
             }
@@ -104,7 +106,7 @@ record Consequences(
                 .ifPresent(warning -> plan.note(warning + "."));
     }
 
-    private Fields ask(String member, String step, Map<String, Object> arguments) {
-        return new Fields(api.post(member, step, arguments, Restore.CHECK_LIMIT));
+    private RestResponse ask(String member, String step, Map<String, Object> arguments) {
+        return api.post(member, step, arguments, Restore.CHECK_LIMIT);
     }
 }

@@ -6,7 +6,8 @@ import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.Procedure;
 import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.cli.maintenance.StepFailure;
-import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.api.StepDocuments;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.procedure.Directive;
@@ -97,14 +98,10 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
 
     private Map<String, MemberProgress> progress(ClusterView view, Consumer<String> failures) {
         Map<String, MemberProgress> responses = new TreeMap<>();
-        for (ProcedureApi.Response response :
+        for (ProcedureApi.Response<MemberProgress> response :
                 api(view).progress(List.copyOf(view.members().keySet()))) {
-            response.failure()
-                    .ifPresentOrElse(
-                            failures,
-                            () ->
-                                    responses.put(
-                                            response.member(), MemberProgress.of(response.json())));
+            response.failure().ifPresent(failures);
+            response.document().ifPresent(it -> responses.put(response.member(), it));
         }
         return responses;
     }
@@ -160,9 +157,10 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
     private void check(RestoreOrder order, ClusterView view, Plan plan) {
         Map<String, Object> request =
                 Map.of("target", order.target().toJson(), "promote", order.goal().isCutover());
-        Fields response = new Fields(api(view).post(order.host(), "check", request, CHECK_LIMIT));
-        plan.note(order.host() + " restores " + response.required("source") + ".");
-        response.texts("notes").forEach(plan::note);
+        RestResponse response = api(view).post(order.host(), "check", request, CHECK_LIMIT);
+        StepDocuments.RestoreCheck result = response.require(StepDocuments.RestoreCheck.class);
+        plan.note(order.host() + " restores " + result.source() + ".");
+        result.notes().forEach(plan::note);
     }
 
     private static Optional<String> deviation(RestoreOrder given, MaintenanceRun run) {

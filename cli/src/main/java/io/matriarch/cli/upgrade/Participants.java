@@ -3,9 +3,9 @@ package io.matriarch.cli.upgrade;
 import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.api.PoolersDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.UpgradePlan;
@@ -43,10 +43,10 @@ final class Participants {
         this.api = new ProcedureApi(api, view, "/upgrade");
         this.view = view;
         this.skipped = skipped;
-        for (ProcedureApi.Response response : this.api.progress(registered())) {
+        for (ProcedureApi.Response<MemberProgress> response : this.api.progress(registered())) {
             response.failure().ifPresent(reason -> failures.put(response.member(), reason));
             if (response.failure().isEmpty()) {
-                MemberProgress progress = MemberProgress.of(response.json());
+                MemberProgress progress = response.document().orElseThrow();
                 responses.put(response.member(), progress);
                 UpgradeCodec.state(progress.state())
                         .ifPresent(state -> states.put(response.member(), state));
@@ -118,15 +118,14 @@ final class Participants {
     List<String> checkPoolers(String member, Consumer<String> warnings) {
         RestResponse answer =
                 api.send(member, "POST", "/poolers", Map.of("action", "check"), HOURS);
-        if (!answer.body().startsWith("{")
-                || !(Json.object(answer.body()).get("poolers") instanceof List<?> poolers)) {
+        Optional<PoolersDocument> document = answer.as(PoolersDocument.class);
+        if (document.isEmpty()) {
             return List.of("could not check the poolers: " + answer.text());
         }
         List<String> errors = new ArrayList<>();
-        for (Object entry : poolers) {
-            Map<?, ?> pooler = (Map<?, ?>) entry;
-            Optional.ofNullable(pooler.get("error")).map(String::valueOf).ifPresent(errors::add);
-            Optional.ofNullable(pooler.get("warning")).map(String::valueOf).ifPresent(warnings);
+        for (PoolersDocument.Pooler pooler : document.get().poolers()) {
+            pooler.error().ifPresent(errors::add);
+            pooler.warning().ifPresent(warnings);
         }
         return errors;
     }

@@ -3,7 +3,6 @@ package io.matriarch.cli.upgrade;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.ProcedureApi;
-import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Settings;
@@ -140,15 +139,16 @@ final class Preflight {
         List<UpgradeFindings> all = new ArrayList<>();
         Map<String, List<String>> obstacles = new LinkedHashMap<>();
         Map<String, List<String>> notes = new LinkedHashMap<>();
-        for (ProcedureApi.Response response :
+        for (ProcedureApi.Response<UpgradeFindings> response :
                 ProcedureApi.ask(
                         responding,
+                        UpgradeFindings.class,
                         name -> members.api.post(name, "check", request, Participants.HOURS))) {
             if (response.failure().isPresent()) {
                 plan.obstacle(response.failure().get());
                 continue;
             }
-            UpgradeFindings findings = UpgradeCodec.findings(response.json());
+            UpgradeFindings findings = response.document().orElseThrow();
             all.add(findings);
             findings.obstacles()
                     .forEach(

@@ -4,15 +4,15 @@ import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.Format;
 import io.matriarch.cli.terminal.RowPrinter;
+import io.matriarch.engine.api.ClusterMember;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** What {@code list} and {@code topology} print of one cluster. */
 public final class MemberListing {
     private final ClusterPicture picture;
-    private final List<Map<String, Object>> members;
+    private final List<ClusterMember> members;
 
     public MemberListing(ClusterPicture picture) {
         this(picture, Optional.empty());
@@ -22,16 +22,14 @@ public final class MemberListing {
     MemberListing(ClusterPicture picture, Optional<String> site) {
         this.picture = picture;
         this.members =
-                picture.members().stream()
-                        .filter(member -> site.isEmpty() || site.get().equals(member.get("site")))
+                picture.document().members().stream()
+                        .filter(member -> site.isEmpty() || site.equals(member.key().site()))
                         .toList();
     }
 
     public void print(Console console, Format format, boolean extended) {
 
-        List<Map<String, Object>> shown =
-                format == Format.TOPOLOGY ? Topology.of(members) : members;
-        MemberRows rows = MemberRows.of(picture.cluster(), shown, extended, format);
+        MemberRows rows = MemberRows.of(picture, members, extended, format);
         switch (format) {
             case PRETTY, TOPOLOGY -> printBox(console, rows);
             case TSV -> console.line(printer(rows).tsv());

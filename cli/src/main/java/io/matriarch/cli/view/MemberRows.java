@@ -1,29 +1,40 @@
 package io.matriarch.cli.view;
 
+import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.terminal.Format;
 import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.engine.api.ClusterDocument;
+import io.matriarch.engine.api.ClusterMember;
+import io.matriarch.engine.codec.IsoTime;
+import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.PendingChange;
+import io.matriarch.engine.model.ScheduledRestart;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The rows of {@code list} and {@code topology}, made from the {@code /cluster} document. A value
- * is text, a number or, for tags in JSON and YAML, a map; an empty cell is empty text.
+ * The rows of {@code list} and {@code topology}. A value is text, a number or, for tags in JSON and
+ * YAML, a map. An empty cell is empty text.
  *
  * @param columns in order; every row has each of them
  */
 record MemberRows(List<String> columns, List<Map<String, Object>> rows) {
     static final String CLUSTER = "Cluster";
-    static final String MEMBER = "Member";
+    private static final String MEMBER = "Member";
     private static final String SITE = "Site";
 
-    /** The peer has no such column: it is there only while a member is copied. */
+    /** Patroni has no such column, so it is shown only during a base backup. */
     private static final String COPY = "Copy";
 
     private static final int POSTGRES_PORT = 5432;
@@ -41,174 +52,119 @@ record MemberRows(List<String> columns, List<Map<String, Object>> rows) {
                     "Receive Lag",
                     "Replay LSN",
                     "Replay Lag");
-    private static final Map<String, String> IF_USED = new LinkedHashMap<>();
-
-    static {
-        IF_USED.put("Pending restart", "pending_restart");
-        IF_USED.put("Pending restart reason", "pending_restart_reason");
-        IF_USED.put("Scheduled restart", "scheduled_restart");
-        IF_USED.put("Tags", "tags");
-    }
+    private static final List<String> IF_USED =
+            List.of("Pending restart", "Pending restart reason", "Scheduled restart", "Tags", COPY);
 
     /**
-     * @param cluster the name shown
-     * @param members of the document, in the order they are to be shown
-     * @param extended all columns, also unused ones
+     * @param extended also shows the unused columns
      */
     static MemberRows of(
-            String cluster, List<Map<String, Object>> members, boolean extended, Format format) {
+            ClusterPicture picture, List<ClusterMember> members, boolean extended, Format format) {
+        List<Topology.Node> nodes =
+                format == Format.TOPOLOGY
+                        ? Topology.of(members)
+                        : members.stream()
+                                .map(it -> new Topology.Node(it, it.key().name()))
+                                .toList();
+        boolean ports = needsPorts(members);
+        List<Map<String, Object>> rows =
+                nodes.stream().map(node -> cells(picture, node, ports, format)).toList();
         List<String> columns = new ArrayList<>(ALWAYS);
         if (sites(members).size() > 1) {
             columns.add(columns.indexOf(MEMBER), SITE);
         }
-        IF_USED.forEach(
-                (column, key) -> {
-                    if (extended || members.stream().anyMatch(member -> isUsed(member, key))) {
-                        columns.add(column);
-                    }
-                });
-        if (members.stream().anyMatch(member -> isUsed(member, CopyProgress.KEY))) {
-            columns.add(COPY);
+        for (String column : IF_USED) {
+            boolean used = rows.stream().anyMatch(row -> !row.get(column).equals(""));
+            if (used || extended && !column.equals(COPY)) {
+                columns.add(column);
+            }
         }
-        boolean ports = portsMatter(members);
-        List<Map<String, Object>> rows = new ArrayList<>();
-        for (Map<String, Object> member : members) {
-            Map<String, Object> row = cells(cluster, member, ports, format);
-            row.keySet().retainAll(columns);
-            rows.add(row);
-        }
+        rows.forEach(row -> row.keySet().retainAll(columns));
         return new MemberRows(columns, rows);
     }
 
     /** The different sites of these members. Empty text stands for no site. */
-    static List<String> sites(List<Map<String, Object>> members) {
-        return members.stream().map(member -> text(member, "site")).distinct().toList();
+    static List<String> sites(List<ClusterMember> members) {
+        return members.stream().map(member -> member.key().site().orElse("")).distinct().toList();
     }
 
-    private static boolean isUsed(Map<String, Object> member, String key) {
-        Object value = member.get(key);
-        return value != null
-                && !Boolean.FALSE.equals(value)
-                && !(value instanceof Map<?, ?> map && map.isEmpty());
-    }
-
-    private static boolean portsMatter(List<Map<String, Object>> members) {
-        Set<Object> hosts = new LinkedHashSet<>();
-        for (Map<String, Object> member : members) {
-            boolean other =
-                    !Integer.valueOf(POSTGRES_PORT)
-                            .equals(member.getOrDefault("port", POSTGRES_PORT));
-            boolean seen = member.containsKey("host") && !hosts.add(member.get("host"));
-            if (other || seen) {
-                return true;
-            }
-        }
-        return false;
+    private static boolean needsPorts(List<ClusterMember> members) {
+        Set<String> hosts = new HashSet<>();
+        return members.stream()
+                .flatMap(member -> ClusterDocument.address(member.key()).stream())
+                .anyMatch(address -> address.port() != POSTGRES_PORT || !hosts.add(address.host()));
     }
 
     private static Map<String, Object> cells(
-            String cluster, Map<String, Object> member, boolean ports, Format format) {
+            ClusterPicture picture, Topology.Node node, boolean ports, Format format) {
+        ClusterMember member = node.member();
+        Member key = member.key();
         Map<String, Object> row = new LinkedHashMap<>();
-        row.put(CLUSTER, cluster);
-        row.put(SITE, text(member, "site"));
-        row.put(MEMBER, text(member, "name"));
-        row.put("Host", host(member, ports));
-        row.put("Role", title(text(member, "role")));
-        row.put("State", text(member, "state"));
-        row.put("TL", member.getOrDefault("timeline", ""));
-        putPositions(row, member);
-        row.put("Pending restart", isUsed(member, "pending_restart") ? "*" : "");
-        row.put("Pending restart reason", pendingReason(member, format));
-        row.put("Scheduled restart", scheduledRestart(member));
-        row.put("Tags", tags(member, format));
-        row.put(
-                COPY,
-                CopyProgress.of(member.get(CopyProgress.KEY)).map(CopyProgress::text).orElse(""));
+        row.put(CLUSTER, picture.cluster());
+        row.put(SITE, key.site().orElse(""));
+        row.put(MEMBER, node.label());
+        row.put("Host", ClusterDocument.address(key).map(it -> host(it, ports)).orElse(""));
+        row.put("Role", title(member.role()));
+        row.put("State", member.state());
+        row.put("TL", key.timeline() == 0 ? "" : key.timeline());
+        // Patroni before 4.1 publishes one position only, whose meaning depends on the state.
+        boolean single = key.received().isEmpty() && key.replayed().isEmpty();
+        boolean streaming = member.state().equals("streaming");
+        putPosition(row, "Receive", member, single && streaming ? key.position() : key.received());
+        putPosition(row, "Replay", member, single && !streaming ? key.position() : key.replayed());
+        boolean pending = !key.pendingRestart().isEmpty() || picture.isRestartPending(key.name());
+        row.put("Pending restart", pending ? "*" : "");
+        row.put("Pending restart reason", pendingReason(key, format));
+        row.put("Scheduled restart", key.scheduledRestart().map(MemberRows::schedule).orElse(""));
+        row.put("Tags", key.tags().values().isEmpty() ? "" : tags(key.tags().values(), format));
+        row.put(COPY, key.copy().map(CopyProgress::text).orElse(""));
         return row;
     }
 
-    private static String host(Map<String, Object> member, boolean ports) {
-        String host = text(member, "host");
-        String shown = host.contains(":") ? "[" + host + "]" : host;
-        return ports && !host.isEmpty() && member.containsKey("port")
-                ? shown + ":" + member.get("port")
+    private static String host(HostPort address, boolean withPort) {
+        String host = address.host();
+        return withPort
+                ? (host.contains(":") ? "[" + host + "]" : host) + ":" + address.port()
                 : host;
     }
 
     /** {@code sync_standby} becomes {@code Sync Standby}. */
     private static String title(String role) {
-        return java.util.Arrays.stream(role.split("_"))
-                .filter(word -> !word.isEmpty())
+        return Arrays.stream(role.split("_"))
                 .map(word -> word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1))
                 .collect(Collectors.joining(" "));
     }
 
-    private static void putPositions(Map<String, Object> row, Map<String, Object> member) {
-        String receive = "receive_";
-        String replay = "replay_";
-        boolean old = !isKnown(member, receive) && !isKnown(member, replay) && isKnown(member, "");
-        if (old) {
-            // Daemons before 4.1 publish one position only: what it means depends on the state.
-            boolean streaming = text(member, "state").equals("streaming");
-            receive = streaming ? "" : receive;
-            replay = streaming ? replay : "";
-        }
-        row.put("Receive LSN", text(member, receive + "lsn"));
-        row.put("Receive Lag", megabytes(member.get(receive + "lag")));
-        row.put("Replay LSN", text(member, replay + "lsn"));
-        row.put("Replay Lag", megabytes(member.get(replay + "lag")));
+    private static void putPosition(
+            Map<String, Object> row, String kind, ClusterMember member, Optional<Lsn> lsn) {
+        Optional<Object> megabytes = lsn.map(it -> (long) Math.rint(member.lag(it) / MEGABYTE));
+        row.put(kind + " LSN", member.isLeader() ? "" : lsn.map(Lsn::toString).orElse("unknown"));
+        row.put(kind + " Lag", member.isLeader() ? "" : megabytes.orElse(""));
     }
 
-    private static boolean isKnown(Map<String, Object> member, String prefix) {
-        return member.get(prefix + "lag") instanceof Number;
-    }
-
-    private static Object megabytes(Object bytes) {
-        return bytes instanceof Number number
-                ? (Object) (long) Math.rint(number.longValue() / MEGABYTE)
-                : "";
-    }
-
-    private static String pendingReason(Map<String, Object> member, Format format) {
-        if (!(member.get("pending_restart_reason") instanceof Map<?, ?> reasons)) {
-            return "";
-        }
-        return reasons.entrySet().stream()
-                .map(reason -> reasonLine(reason, format))
+    private static String pendingReason(Member member, Format format) {
+        return member.pendingRestart().entrySet().stream()
+                .map(reason -> reasonLine(reason.getKey(), reason.getValue(), format))
                 .collect(Collectors.joining("\n"));
     }
 
-    private static String reasonLine(Map.Entry<?, ?> reason, Format format) {
-        Map<?, ?> change = reason.getValue() instanceof Map<?, ?> map ? map : Map.of();
-        String line =
-                reason.getKey() + ": " + change.get("old_value") + "->" + change.get("new_value");
+    private static String reasonLine(String parameter, PendingChange change, Format format) {
+        String line = parameter + ": " + change.oldValue() + "->" + change.newValue();
         return format.isBox() && line.length() > LONGEST_REASON
-                ? reason.getKey() + ": [hidden - too long]"
+                ? parameter + ": [hidden - too long]"
                 : line;
     }
 
-    private static String scheduledRestart(Map<String, Object> member) {
-        if (!(member.get("scheduled_restart") instanceof Map<?, ?> restart)) {
-            return "";
-        }
-        Object version = restart.get("postgres_version");
-        return restart.get("schedule") + (version == null ? "" : " if version < " + version);
+    private static String schedule(ScheduledRestart restart) {
+        Object version = restart.filters().get("postgres_version");
+        return IsoTime.text(restart.at()) + (version == null ? "" : " if version < " + version);
     }
 
-    private static Object tags(Map<String, Object> member, Format format) {
-        if (!isUsed(member, "tags")) {
-            return "";
-        }
-        Object tags = member.get("tags");
+    private static Object tags(Map<String, Object> tags, Format format) {
         return switch (format) {
             case PRETTY -> YamlText.block(tags).strip();
             case TSV, TOPOLOGY -> YamlText.flow(tags);
             case JSON, YAML, YML -> tags;
         };
-    }
-
-    private static String text(Map<String, Object> member, String key) {
-        Object value = member.get(key);
-        return value == null ? "" : value.toString();
     }
 }

@@ -1,5 +1,7 @@
 package io.matriarch.cli.view;
 
+import io.matriarch.engine.api.ClusterMember;
+import io.matriarch.engine.model.Tags;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,32 +14,34 @@ import java.util.Optional;
  * member is shown exactly once whatever the tags say.
  */
 final class Topology {
-    private final Map<String, Map<String, Object>> byName = new LinkedHashMap<>();
+    private final Map<String, ClusterMember> byName = new LinkedHashMap<>();
     private final Optional<String> leader;
-    private final List<Map<String, Object>> ordered = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
 
-    private Topology(List<Map<String, Object>> members) {
+    /** A member, and its name as it is printed. */
+    record Node(ClusterMember member, String label) {}
+
+    private Topology(List<ClusterMember> members) {
         members.forEach(member -> byName.put(name(member), member));
-        leader = members.stream().filter(Topology::leads).map(Topology::name).findFirst();
+        leader = members.stream().filter(ClusterMember::isLeader).map(Topology::name).findFirst();
     }
 
-    /** The members in the order of the tree, their names carrying the branches. */
-    static List<Map<String, Object>> of(List<Map<String, Object>> members) {
+    /** The members in the order of the tree, each with its indented name. */
+    static List<Node> of(List<ClusterMember> members) {
         Topology topology = new Topology(members);
-        topology.leader.ifPresent(name -> topology.ordered.add(topology.byName.get(name)));
+        topology.leader.ifPresent(
+                name -> topology.nodes.add(new Node(topology.byName.get(name), name)));
         topology.addBelow(topology.leader, 0);
-        return topology.ordered;
+        return topology.nodes;
     }
 
     private void addBelow(Optional<String> parent, int depth) {
-        for (Map<String, Object> member : byName.values()) {
+        for (ClusterMember member : byName.values()) {
             String name = name(member);
             if (leader.filter(name::equals).isPresent() || !parentOf(name).equals(parent)) {
                 continue;
             }
-            Map<String, Object> shown = new LinkedHashMap<>(member);
-            shown.put("name", "  ".repeat(depth) + "+ " + name);
-            ordered.add(shown);
+            nodes.add(new Node(member, "  ".repeat(depth) + "+ " + name));
             if (leader.isPresent()) {
                 addBelow(Optional.of(name), depth + 1);
             }
@@ -65,21 +69,13 @@ final class Topology {
 
     /** The replica that the member's tag names. */
     private Optional<String> source(String name) {
-        if (!(byName.get(name).get("tags") instanceof Map<?, ?> tags)) {
-            return Optional.empty();
-        }
-        return Optional.ofNullable(tags.get("replicatefrom"))
-                .map(String::valueOf)
+        Tags tags = byName.get(name).key().tags();
+        return tags.replicatefrom()
                 .filter(byName::containsKey)
                 .filter(source -> leader.filter(source::equals).isEmpty());
     }
 
-    private static boolean leads(Map<String, Object> member) {
-        return member.get("role") instanceof String role
-                && (role.equals("leader") || role.equals("standby_leader"));
-    }
-
-    private static String name(Map<String, Object> member) {
-        return String.valueOf(member.get("name"));
+    private static String name(ClusterMember member) {
+        return member.key().name();
     }
 }

@@ -2,12 +2,12 @@ package io.matriarch.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.rest.SnapshotDocument;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +61,8 @@ class MemberSnapshotsTest {
             if (++requests <= timeouts) {
                 throw new NoResponseException("no response", new TimeoutException());
             }
-            SnapshotDocument document =
-                    new SnapshotDocument(
-                            PATH, true, Duration.ZERO, SnapshotDocument.snapshot(Map.of()));
-            return new RestResponse(200, Json.spaced(document.values()));
+            SnapshotDocument document = new SnapshotDocument(PATH, true, 0, Map.of());
+            return new RestResponse(200, DocumentCodec.text(document));
         }
 
         @Override

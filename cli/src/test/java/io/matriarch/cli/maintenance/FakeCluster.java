@@ -213,9 +213,7 @@ final class FakeCluster implements MemberApi, AutoCloseable {
         Server server = server(name);
         boolean keeps =
                 !name.equals(leader)
-                        && !new MemberStatus(status(leader), Optional.empty())
-                                .loweredLimits()
-                                .isEmpty();
+                        && !MemberStatus.ofKey(status(leader)).loweredLimits().isEmpty();
         server.pending.keySet().removeIf(key -> !(keeps && key.equals("max_connections")));
         server.state = "running";
         server.starts++;

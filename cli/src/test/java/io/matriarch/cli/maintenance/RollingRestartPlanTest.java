@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.terminal.Verdict;
-import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.LoginCheckDocument;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
@@ -254,8 +255,8 @@ class RollingRestartPlanTest {
     void aMemberThatWouldNotStartOrReplicateIsAnObstacle() throws Exception {
         cluster.server("pg2").checkResult = "{\"errors\": [\"no library\"]}";
         cluster.server("pg3").checkResult =
-                Json.compact(
-                        LoginRejection.document(
+                DocumentCodec.text(
+                        new LoginCheckDocument(
                                 List.of(
                                         new LoginRejection(
                                                 "pg3", "pg1", "replication", "no entry"))));

@@ -1,8 +1,9 @@
 package io.matriarch.daemon.check;
 
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestClient;
-import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.load.ConfigCheck;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -86,10 +86,12 @@ public final class MachineCheck {
         String host = address.isEveryAddress() ? "localhost" : address.host();
         String url = (tls ? "https://" : "http://") + new HostPort(List.of(host), address.port());
         try {
-            String body = RestClient.ofMember(config.ctl()).get(url, "/patroni", ANSWER).body();
-            return Json.object(body).get("patroni") instanceof Map<?, ?> member
-                    && config.name().equals(member.get("name"))
-                    && config.scope().name().equals(member.get("scope"));
+            RestResponse response = RestClient.ofMember(config.ctl()).get(url, "/patroni", ANSWER);
+            return response.as(StatusDocument.class)
+                    .flatMap(StatusDocument::patroni)
+                    .filter(daemon -> daemon.name().equals(Optional.of(config.name())))
+                    .flatMap(StatusDocument.Identity::scope)
+                    .equals(Optional.of(config.scope().name()));
         } catch (NoResponseException | IllegalArgumentException e) {
             return false; // somebody else listens there, or one that cannot be asked
         }

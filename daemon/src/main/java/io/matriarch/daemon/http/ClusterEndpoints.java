@@ -1,5 +1,7 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.api.ClusterDocument;
+import io.matriarch.engine.api.ConfigProblem;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
@@ -9,7 +11,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
-import io.matriarch.engine.rest.ClusterDocument;
+import io.matriarch.engine.rest.ClusterSettings;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
@@ -71,16 +73,15 @@ final class ClusterEndpoints {
         Optional<Shown> last = shown.filter(each -> each.isOf(snapshot));
         Response response =
                 last.map(Shown::response)
-                        .orElseGet(
-                                () ->
-                                        Response.json(
-                                                200,
-                                                ClusterDocument.of(
-                                                        ClusterCodec.view(snapshot),
-                                                        control.report().scope())));
+                        .orElseGet(() -> clusterResponse(ClusterCodec.view(snapshot)));
         // Also if it tells the same: the next comparison is one of the same object with itself.
         shown = Optional.of(new Shown(snapshot, response));
         return response;
+    }
+
+    private Response clusterResponse(ClusterView view) {
+        String scope = control.report().scope();
+        return Response.json(200, ClusterDocument.of(view, ClusterSettings.of(view), scope));
     }
 
     /** As stored, from the latest view if there is one. */
@@ -227,7 +228,7 @@ final class ClusterEndpoints {
     }
 
     private static Response problems(List<String> sentences) {
-        return Response.json(422, sentences.stream().map(text -> Map.of("problem", text)).toList());
+        return Response.json(422, sentences.stream().map(ConfigProblem::new).toList());
     }
 
     private static boolean forced(Request request) {

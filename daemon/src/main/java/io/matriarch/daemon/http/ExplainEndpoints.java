@@ -1,7 +1,10 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.api.DryRunDocument;
+import io.matriarch.engine.api.ExplanationDocument;
+import io.matriarch.engine.api.JournalDocument;
+import io.matriarch.engine.api.ProblemsDocument;
 import io.matriarch.engine.codec.ClusterStore;
-import io.matriarch.engine.codec.RoleChangeCodec;
 import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation;
@@ -9,7 +12,6 @@ import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.port.Insight;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.rest.ClusterSettings;
-import io.matriarch.engine.rest.ExplanationDocument;
 import io.matriarch.engine.rest.SwitchoverChecks;
 import io.matriarch.engine.rest.SwitchoverRequest;
 import io.matriarch.spi.Ticker;
@@ -66,13 +68,7 @@ final class ExplainEndpoints {
     CompletionStage<Response> explain(Request request) {
         return request.target().asksFor("history")
                 ? CompletableFuture.completedFuture(
-                        Response.json(
-                                200,
-                                Map.of(
-                                        "changes",
-                                        insight.changes().stream()
-                                                .map(RoleChangeCodec::document)
-                                                .toList())))
+                        Response.json(200, new JournalDocument(insight.changes())))
                 : latest().explanation();
     }
 
@@ -93,11 +89,7 @@ final class ExplainEndpoints {
                     Optional.of(
                             new Shared(
                                     answer(explanation, this::withHints),
-                                    answer(
-                                            explanation,
-                                            it ->
-                                                    Response.json(
-                                                            200, ExplanationDocument.problems(it))),
+                                    answer(explanation, ExplainEndpoints::problemsOf),
                                     now));
         }
         return shared.get();
@@ -140,15 +132,14 @@ final class ExplainEndpoints {
                             "nothing, because the request would be refused",
                             List.of());
             return CompletableFuture.completedFuture(
-                    Response.json(refusal.get().status(), ExplanationDocument.of(refused)));
+                    Response.json(refusal.get().status(), DryRunDocument.of(refused)));
         }
         return answer(
                 withTimeout(insight.rehearse(order.toStore(Optional.empty())))
                         .thenCompose(it -> withMemberChecks(it, view, order.leader().isPresent())),
                 rehearsal ->
                         Response.json(
-                                rehearsal.possible() ? 200 : 412,
-                                ExplanationDocument.of(rehearsal)));
+                                rehearsal.possible() ? 200 : 412, DryRunDocument.of(rehearsal)));
     }
 
     private CompletionStage<Rehearsal> withMemberChecks(
@@ -179,12 +170,11 @@ final class ExplainEndpoints {
     }
 
     private Response withHints(Explanation explanation) {
-        Map<String, Object> document = ExplanationDocument.of(explanation);
-        List<String> hints = checks.hints();
-        if (!hints.isEmpty()) {
-            document.put("hints", hints);
-        }
-        return Response.json(200, document);
+        return Response.json(200, ExplanationDocument.of(explanation, checks.hints()));
+    }
+
+    private static Response problemsOf(Explanation all) {
+        return Response.json(200, ProblemsDocument.of(all.scope(), all.by(), all.problems()));
     }
 
     private static <T> CompletionStage<T> withTimeout(CompletionStage<T> result) {

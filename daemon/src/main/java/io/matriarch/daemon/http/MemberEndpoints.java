@@ -1,6 +1,8 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.model.LoginRejection;
+import io.matriarch.engine.api.LoginCheckDocument;
+import io.matriarch.engine.api.RestartCheckDocument;
+import io.matriarch.engine.api.SettingsCheckDocument;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.RestartRequest;
@@ -69,13 +71,14 @@ final class MemberEndpoints {
     }
 
     CompletionStage<Response> checkRestart(Request request) {
-        return now(Response.json(200, Map.of("errors", checks.restartError().stream().toList())));
+        List<String> errors = checks.restartError().stream().toList();
+        return now(Response.json(200, new RestartCheckDocument(errors)));
     }
 
     CompletionStage<Response> checkSettings(Request request) {
         return now(
                 checks.alteredSettings()
-                        .map(settings -> Response.json(200, settings.document()))
+                        .map(it -> Response.json(200, new SettingsCheckDocument(it.values())))
                         .orElseGet(() -> Response.text(503, "could not query PostgreSQL")));
     }
 
@@ -88,7 +91,7 @@ final class MemberEndpoints {
                 body.object().get("servers") instanceof List<?> names
                         ? names::contains
                         : name -> true;
-        return now(Response.json(200, LoginRejection.document(checks.rejectedLogins(servers))));
+        return now(Response.json(200, new LoginCheckDocument(checks.rejectedLogins(servers))));
     }
 
     CompletionStage<Response> cancelRestart(Request request) {

@@ -1,12 +1,10 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.api.PoolersDocument;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PoolerStatus;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -45,17 +43,6 @@ final class PoolerEndpoint implements Endpoint {
 
     private static Response response(List<PoolerStatus> statuses) {
         boolean failed = statuses.stream().anyMatch(status -> status.error().isPresent());
-        return Response.json(
-                failed ? 503 : 200,
-                Map.of("poolers", statuses.stream().map(PoolerEndpoint::document).toList()));
-    }
-
-    private static Map<String, Object> document(PoolerStatus status) {
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("address", status.address());
-        document.put("state", status.state().name().toLowerCase(Locale.ROOT));
-        status.error().ifPresent(text -> document.put("error", text));
-        status.warning().ifPresent(text -> document.put("warning", text));
-        return document;
+        return Response.json(failed ? 503 : 200, PoolersDocument.of(statuses));
     }
 }

@@ -1,11 +1,10 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Json;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -55,19 +54,11 @@ public final class ProcessIdentity {
         }
     }
 
-    static boolean isUnrelated(RestResponse status, String scope, String name) {
-        try {
-            if (Json.object(status.body()).get("patroni") instanceof Map<?, ?> about) {
-                return differs(about.get("scope"), scope) || differs(about.get("name"), name);
-            }
-        } catch (IllegalArgumentException e) {
-            LOG.debug("the response is not a member status", e);
-        }
-        return NO_DAEMON.contains(status.status());
-    }
-
-    private static boolean differs(Object reported, String own) {
-        return reported instanceof String text && !text.equals(own);
+    static boolean isUnrelated(RestResponse response, String scope, String name) {
+        return response.as(StatusDocument.class)
+                .flatMap(StatusDocument::patroni)
+                .map(daemon -> daemon.differsFrom(scope, name))
+                .orElse(NO_DAEMON.contains(response.status()));
     }
 
     static Response addIfRequested(Request request, Response response) {

@@ -1,6 +1,6 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.api.DocumentCodec;
 import io.matriarch.engine.port.MemberControl.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ record Response(
 
     /** A document, in the peer's style: a space after each comma and colon. */
     static Response json(int status, Object document) {
-        return written(status, Json.spaced(document));
+        return written(status, DocumentCodec.text(document));
     }
 
     /** The same of a document that is text already. */

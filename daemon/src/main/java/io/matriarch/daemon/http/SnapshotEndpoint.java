@@ -1,8 +1,8 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.port.MemberControl;
-import io.matriarch.engine.rest.SnapshotDocument;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
@@ -59,6 +59,6 @@ final class SnapshotEndpoint {
     }
 
     private Response answer(boolean fresh, Duration age, Snapshot snapshot) {
-        return Response.json(200, new SnapshotDocument(path, fresh, age, snapshot).values());
+        return Response.json(200, SnapshotDocument.of(path, fresh, age, snapshot));
     }
 }

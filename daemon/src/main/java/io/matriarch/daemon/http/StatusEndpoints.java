@@ -1,22 +1,17 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.codec.ProblemCodec;
-import io.matriarch.engine.codec.Product;
-import io.matriarch.engine.codec.TermCodec;
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.HealthChecks;
-import io.matriarch.engine.rest.StatusDocument;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -114,30 +109,12 @@ final class StatusEndpoints {
         if (last.isPresent()) {
             return last.get().text();
         }
-        String text = Json.spaced(document(report, failsafeNow, extras));
+        String text =
+                DocumentCodec.text(
+                        StatusDocument.of(
+                                report, failsafeNow, extras.leaseSeconds(), extras.problems()));
         told = Optional.of(new Told(report, failsafeNow, extras, text));
         return text;
-    }
-
-    /** What the peer shows, and under one more name what only this product has to say. */
-    private static Map<String, Object> document(
-            MemberReport report, boolean failsafe, Extras extras) {
-        Map<String, Object> document = StatusDocument.of(report, failsafe);
-        Map<String, Object> own = new LinkedHashMap<>();
-        own.put("version", Product.version());
-        own.put("rule", report.rule());
-        own.put("message", report.message());
-        report.action().ifPresent(action -> own.put("action", action));
-        if (report.failsafe().isOn()) {
-            own.put("failsafe", report.failsafe().sentence());
-        }
-        report.currentElection().ifPresent(it -> own.put("election", TermCodec.values(it)));
-        extras.leaseSeconds().ifPresent(seconds -> own.put("lease_seconds_left", seconds));
-        if (!extras.problems().isEmpty()) {
-            own.put(ProblemCodec.KEY, ProblemCodec.values(extras.problems()));
-        }
-        document.put("matriarch", own);
-        return document;
     }
 
     private static List<Object> line(HistoryLine line) {

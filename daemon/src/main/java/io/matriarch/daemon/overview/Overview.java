@@ -1,5 +1,8 @@
 package io.matriarch.daemon.overview;
 
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.JournalDocument;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
@@ -145,12 +148,13 @@ public final class Overview {
     }
 
     private CompletableFuture<Void> fetchJournal(Member member, MemberStatus status) {
-        if (status.isPatroni()
+        if (status.document().isPatroni()
                 || !changes.startFetch(member.name(), status.roleFingerprint(), ticker.nanos())) {
             return CompletableFuture.completedFuture(null);
         }
         return get(member, "/explain?history=true")
-                .thenAcceptAsync(body -> changes.addJournal(Json.limitedObject(body)), executor);
+                .thenApplyAsync(body -> DocumentCodec.parse(JournalDocument.class, body), executor)
+                .thenAccept(journal -> journal.ifPresent(it -> changes.add(it.changes())));
     }
 
     private CompletableFuture<String> get(Member member, String path) {
@@ -167,7 +171,8 @@ public final class Overview {
     }
 
     private MemberStatus status(String body) {
-        return new MemberStatus(Json.limitedObject(body), ticker.nanos());
+        return new MemberStatus(
+                DocumentCodec.parse(StatusDocument.class, body).orElseThrow(), ticker.nanos());
     }
 
     private String document(

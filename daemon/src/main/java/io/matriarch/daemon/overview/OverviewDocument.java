@@ -1,5 +1,8 @@
 package io.matriarch.daemon.overview;
 
+import io.matriarch.engine.api.ClusterDocument;
+import io.matriarch.engine.api.ReportedState;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
@@ -11,7 +14,6 @@ import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.port.MemberReport;
-import io.matriarch.engine.rest.ClusterDocument;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
@@ -45,7 +47,9 @@ record OverviewDocument(
         document.put("dcs_reachable", report.view().isPresent());
         report.dcsLastSeen().ifPresent(at -> document.put("dcs_seen_at", text(at)));
         document.put("pause", report.settings().pause());
-        document.put("synchronous_mode", synchronousMode().name().toLowerCase(Locale.ROOT));
+        document.put(
+                "synchronous_mode",
+                ReportedState.synchronousMode(report.settings()).name().toLowerCase(Locale.ROOT));
         report.settings().otherSite().ifPresent(site -> document.put("standby_of", site.url()));
         report.lastView()
                 .flatMap(ClusterView::failover)
@@ -109,7 +113,7 @@ record OverviewDocument(
             document.put("state", member.replicationState().orElse(member.state()));
         }
         upstream(member).ifPresent(name -> document.put("upstream", name));
-        if (synchronousMode() != SynchronousMode.OFF
+        if (ReportedState.synchronousMode(report.settings()) != SynchronousMode.OFF
                 && report.lastView().filter(v -> v.sync().isVoter(member.name())).isPresent()) {
             document.put("synchronous", true);
         }
@@ -133,23 +137,27 @@ record OverviewDocument(
     }
 
     private void putStatus(Map<String, Object> document, MemberStatus status) {
-        document.put("state", status.state());
+        StatusDocument reported = status.document();
+        document.put("state", reported.replicationState().or(reported::state).orElse("unknown"));
         status.role().ifPresent(role -> document.put("role", role.text()));
         document.remove("timeline");
         status.timeline().ifPresent(timeline -> document.put("timeline", timeline));
         status.position().ifPresent(position -> document.put("lsn", position.toString()));
-        status.replayed()
+        reported.xlog()
+                .flatMap(StatusDocument.Wal::replayed)
                 .flatMap(replayed -> leaderPosition().map(end -> Math.max(0, end.minus(replayed))))
                 .ifPresent(lag -> document.put("replay_lag", lag));
-        status.action().ifPresent(action -> document.put("action", action));
-        status.baseBackup().ifPresent(copy -> document.put(CopyProgress.KEY, copy.values()));
-        if (status.isReplayPaused()) {
+        reported.matriarch()
+                .flatMap(StatusDocument.Extension::action)
+                .ifPresent(action -> document.put("action", action));
+        reported.matriarchCopy().ifPresent(copy -> document.put(CopyProgress.KEY, copy.values()));
+        if (reported.xlog().flatMap(StatusDocument.Wal::paused).orElse(false)) {
             document.put("replay_paused", true);
         }
-        if (status.isRestartPending()) {
+        if (reported.pendingRestart()) {
             document.put("pending_restart", true);
         }
-        if (status.isPatroni()) {
+        if (reported.isPatroni()) {
             document.put("runs_patroni", true);
         }
     }
@@ -177,24 +185,18 @@ record OverviewDocument(
                         .replicatefrom()
                         .filter(other -> !other.equals(name) && members.containsKey(other))
                         .or(this::leader);
-        if (status.filter(MemberStatus::isStreaming).isEmpty()) {
+        if (status.filter(it -> it.document().isStreaming()).isEmpty()) {
             return configured;
         }
         List<String> senders =
                 members.keySet().stream()
-                        .filter(other -> status(other).filter(s -> s.sendsWalTo(name)).isPresent())
+                        .filter(statuses::containsKey)
+                        .filter(other -> statuses.get(other).document().sendsWalTo(name))
                         .toList();
         // A former upstream can list the member until wal_sender_timeout has passed.
         return senders.isEmpty() || configured.filter(senders::contains).isPresent()
                 ? configured
                 : Optional.of(senders.get(0));
-    }
-
-    /** A standby cluster has no synchronous standbys, whatever is configured. */
-    private SynchronousMode synchronousMode() {
-        return report.settings().otherSite().isPresent()
-                ? SynchronousMode.OFF
-                : report.settings().synchronousMode();
     }
 
     private Optional<MemberStatus> status(String name) {

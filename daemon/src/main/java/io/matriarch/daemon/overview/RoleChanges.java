@@ -1,7 +1,6 @@
 package io.matriarch.daemon.overview;
 
 import io.matriarch.engine.codec.IsoTime;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.RoleChangeCodec;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.RoleChange;
@@ -46,7 +45,7 @@ final class RoleChanges {
                     "lost_bytes");
 
     /** When a member's role last changed and its journal is due, in monotonic nanoseconds. */
-    private record Schedule(String fingerprint, long changedAt, long dueAt) {}
+    private record Schedule(List<?> fingerprint, long changedAt, long dueAt) {}
 
     private record Entry(Instant at, Map<String, Object> document) {
         boolean has(String field, Object value) {
@@ -65,7 +64,7 @@ final class RoleChanges {
      * Whether to fetch a member's journal now. It is fetched when the member's role has changed,
      * and then at doubling intervals, because the member writes the entry a little later.
      */
-    synchronized boolean startFetch(String member, String fingerprint, long now) {
+    synchronized boolean startFetch(String member, List<?> fingerprint, long now) {
         Schedule last = schedules.get(member);
         boolean unchanged = last != null && last.fingerprint().equals(fingerprint);
         if (unchanged && now - last.dueAt() < 0) {
@@ -80,17 +79,6 @@ final class RoleChanges {
     /** Forgets the schedules of all other members. */
     synchronized void scheduleOnly(Set<String> members) {
         schedules.keySet().retainAll(members);
-    }
-
-    /** Adds the entries of a response to {@code GET /explain?history}. */
-    void addJournal(Map<String, Object> response) {
-        if (response.get("changes") instanceof List<?> items) {
-            add(
-                    items.stream()
-                            .skip(Math.max(0, items.size() - MAX_CHANGES))
-                            .flatMap(item -> RoleChangeCodec.parse(Json.compact(item)).stream())
-                            .toList());
-        }
     }
 
     synchronized void add(List<RoleChange> journal) {

@@ -127,11 +127,12 @@ class ClusterConnections implements ProcedureCluster {
     }
 
     MemberProgress progress(Member other, boolean wake) throws IOException {
-        return MemberProgress.of(
-                request(other, Map.of("step", "progress", "wake", wake), PROGRESS_LIMIT));
+        Map<String, Object> body = Map.of("step", "progress", "wake", wake);
+        return request(other, body, MemberProgress.class, PROGRESS_LIMIT);
     }
 
-    Map<String, Object> request(String name, Map<String, Object> body, Duration limit)
+    <T extends Record> T request(
+            String name, Map<String, Object> body, Class<T> type, Duration limit)
             throws IOException {
         return request(
                 member.report()
@@ -139,10 +140,12 @@ class ClusterConnections implements ProcedureCluster {
                         .map(view -> view.members().get(name))
                         .orElse(Member.named(name)),
                 body,
+                type,
                 limit);
     }
 
-    private Map<String, Object> request(Member other, Map<String, Object> body, Duration limit)
+    private <T extends Record> T request(
+            Member other, Map<String, Object> body, Class<T> type, Duration limit)
             throws IOException {
         String name = other.name();
         String url =
@@ -160,7 +163,7 @@ class ClusterConnections implements ProcedureCluster {
                         "%s responded with status %d: %s"
                                 .formatted(name, answer.status(), answer.body()));
             }
-            return Json.object(answer.body());
+            return answer.require(type);
         } catch (NoResponseException e) {
             throw new IOException(e.getMessage(), e);
         } catch (IllegalArgumentException e) {

@@ -1,7 +1,10 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.http.MemberChecks;
+import io.matriarch.engine.api.LoginCheckDocument;
+import io.matriarch.engine.api.SettingsCheckDocument;
 import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.ClusterView;
@@ -44,7 +47,7 @@ record DaemonChecks(LocalPostgres postgres, Supplier<RestClient> client) impleme
                         view,
                         "/login-check",
                         Map.of("servers", servers),
-                        response -> Optional.of(LoginRejection.read(response)))
+                        it -> it.read(LoginCheckDocument.class).map(LoginCheckDocument::rejections))
                 .thenApply(found -> found.values().stream().flatMap(List::stream).toList());
     }
 
@@ -55,7 +58,11 @@ record DaemonChecks(LocalPostgres postgres, Supplier<RestClient> client) impleme
 
     @Override
     public CompletionStage<Map<String, AlteredSettings>> alteredSettings(ClusterView view) {
-        return askAll(view, "/settings-check", Map.of(), AlteredSettings::read);
+        return askAll(
+                view,
+                "/settings-check",
+                Map.of(),
+                it -> it.read(SettingsCheckDocument.class).map(SettingsCheckDocument::settings));
     }
 
     /** Patroni and earlier releases do not have these routes, and are left out. */
@@ -63,7 +70,7 @@ record DaemonChecks(LocalPostgres postgres, Supplier<RestClient> client) impleme
             ClusterView view,
             String path,
             Map<String, Object> body,
-            Function<Map<String, Object>, Optional<T>> reader) {
+            Function<RestResponse, Optional<T>> reader) {
         Map<String, T> results = new ConcurrentSkipListMap<>();
         List<CompletableFuture<?>> requests = new ArrayList<>();
         for (Member member : view.members().values()) {
@@ -78,7 +85,7 @@ record DaemonChecks(LocalPostgres postgres, Supplier<RestClient> client) impleme
                                     path,
                                     Optional.of(Json.compact(body)),
                                     TIMEOUT)
-                            .thenApply(response -> reader.apply(Json.object(response.body())))
+                            .thenApply(reader)
                             .thenAccept(
                                     read -> read.ifPresent(it -> results.put(member.name(), it)))
                             .exceptionally(

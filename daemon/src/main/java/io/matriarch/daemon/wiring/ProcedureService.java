@@ -1,7 +1,7 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.http.ProcedureRequests;
-import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.api.DocumentCodec;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.Scheduler;
@@ -26,9 +26,9 @@ abstract class ProcedureService implements ProcedureRequests, AutoCloseable {
     private final Scheduler scheduler;
     private final ProcedureRunner runner;
 
-    /** Computes the JSON of a response. */
+    /** Computes the document of a response. */
     interface Query {
-        Map<String, Object> run() throws IOException, SQLException;
+        Object run() throws IOException, SQLException;
     }
 
     ProcedureService(
@@ -61,7 +61,7 @@ abstract class ProcedureService implements ProcedureRequests, AutoCloseable {
                     if (Boolean.TRUE.equals(request.get("wake"))) {
                         runner.wake();
                     }
-                    return runner.progress().toJson();
+                    return runner.progress();
                 });
     }
 
@@ -70,7 +70,7 @@ abstract class ProcedureService implements ProcedureRequests, AutoCloseable {
             return CompletableFuture.supplyAsync(
                     () -> {
                         try {
-                            return new Reply(200, Json.spaced(query.run()));
+                            return new Reply(200, DocumentCodec.text(query.run()));
                         } catch (IllegalArgumentException e) {
                             return new Reply(400, ErrorText.of(e));
                         } catch (IOException | SQLException | UncheckedIOException e) {

@@ -1,8 +1,8 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.api.StepDocuments.Archived;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
-import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.model.ClusterView;
@@ -39,8 +39,8 @@ final class RestoreConnections extends ClusterConnections implements RestoreClus
     @Override
     public Lsn archiveWal(String leader) throws IOException {
         return Lsn.parse(
-                new Fields(request(leader, Map.of("step", "archive"), ARCHIVE_LIMIT))
-                        .required("position"));
+                request(leader, Map.of("step", "archive"), Archived.class, ARCHIVE_LIMIT)
+                        .position());
     }
 
     @Override

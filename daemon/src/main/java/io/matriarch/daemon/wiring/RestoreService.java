@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.api.StepDocuments;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.port.MemberControl.Reply;
@@ -50,7 +51,7 @@ final class RestoreService extends ProcedureService {
                 : reply(port.requests, () -> query(new Fields(request)));
     }
 
-    private Map<String, Object> query(Fields request) throws IOException, SQLException {
+    private Record query(Fields request) throws IOException, SQLException {
         return switch (request.required("step")) {
             case "check" -> {
                 List<String> notes = new ArrayList<>();
@@ -59,11 +60,12 @@ final class RestoreService extends ProcedureService {
                                 RestoreTarget.of(request.child("target")),
                                 request.truthy("promote"),
                                 notes::add);
-                yield Map.of("source", source, "notes", notes);
+                yield new StepDocuments.RestoreCheck(source, notes);
             }
-            case "effects" -> Map.of("notes", restore.effects());
-            case "archive" -> Map.of("position", restore.archiveWal().toString());
-            case "commits" -> Map.of("summary", restore.commitsSince(request.integer("timeline")));
+            case "effects" -> new StepDocuments.Effects(restore.effects());
+            case "archive" -> new StepDocuments.Archived(restore.archiveWal().toString());
+            case "commits" ->
+                    new StepDocuments.Commits(restore.commitsSince(request.integer("timeline")));
             default ->
                     throw new IllegalArgumentException(
                             "unknown step \"" + request.required("step") + "\"");

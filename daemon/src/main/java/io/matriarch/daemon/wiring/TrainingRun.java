@@ -1,6 +1,7 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.logging.Logs;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.config.LocalConfig;
@@ -160,7 +161,7 @@ public final class TrainingRun {
             Thread.sleep(RETRY_MILLIS);
         }
         for (String path : List.of("/primary", "/patroni", "/cluster", "/metrics", "/explain")) {
-            client.get(url, path, TIMEOUT);
+            client.get(url, path, TIMEOUT).as(StatusDocument.class);
         }
         // The cluster has no leader, so the member refuses this.
         client.post(url, "/switchover", "{\"leader\":\"training\"}", TIMEOUT);

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.api.StepDocuments;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.port.MemberControl;
@@ -20,16 +21,13 @@ final class UpgradeConnections extends ClusterConnections implements UpgradeClus
 
     @Override
     public void checkAccess(String name) throws IOException {
-        request(name, Map.of("step", "status"), REQUEST_LIMIT);
+        request(name, Map.of("step", "status"), StepDocuments.Ignored.class, REQUEST_LIMIT);
     }
 
     @Override
     public byte[] download(String name, String upgradeId, long offset) throws IOException {
-        Map<String, Object> part =
-                request(
-                        name,
-                        Map.of("step", "read", "id", upgradeId, "offset", offset),
-                        REQUEST_LIMIT);
-        return Base64.getDecoder().decode(String.valueOf(part.get("data")));
+        Map<String, Object> body = Map.of("step", "read", "id", upgradeId, "offset", offset);
+        String data = request(name, body, StepDocuments.PackagePart.class, REQUEST_LIMIT).data();
+        return Base64.getDecoder().decode(data);
     }
 }

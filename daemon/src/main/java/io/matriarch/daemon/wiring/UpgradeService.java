@@ -1,9 +1,11 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.api.StepDocuments;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.model.UpgradeFindings;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
@@ -56,18 +58,18 @@ final class UpgradeService extends ProcedureService {
         };
     }
 
-    private Map<String, Object> readPackage(Map<String, Object> request) throws IOException {
+    private StepDocuments.PackagePart readPackage(Map<String, Object> request) throws IOException {
         String id = UpgradeCodec.text(request, "id");
         long offset = Long.parseLong(UpgradeCodec.text(request, "offset"));
-        return Map.of("data", Base64.getEncoder().encodeToString(upgrade.readPackage(id, offset)));
+        return new StepDocuments.PackagePart(
+                Base64.getEncoder().encodeToString(upgrade.readPackage(id, offset)));
     }
 
-    private Map<String, Object> check(Map<String, Object> request) throws IOException {
-        return UpgradeCodec.write(
-                upgrade.check(
-                        UpgradeCodec.text(request, "bin_dir"),
-                        UpgradeCodec.text(request, "leader"),
-                        Boolean.TRUE.equals(request.get("drop_logical_slots"))));
+    private UpgradeFindings check(Map<String, Object> request) throws IOException {
+        return upgrade.check(
+                UpgradeCodec.text(request, "bin_dir"),
+                UpgradeCodec.text(request, "leader"),
+                Boolean.TRUE.equals(request.get("drop_logical_slots")));
     }
 
     /** The matriarchctl of an earlier release requests each step itself. */

@@ -4,8 +4,9 @@ import static io.matriarch.daemon.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.memory.MemoryGate;
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.rest.SnapshotDocument;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +50,7 @@ class SnapshotEndpointTest {
     private SnapshotDocument ask() {
         String answer = api.call("GET", "/snapshot");
         assertThat(answer).startsWith("200 ");
-        return SnapshotDocument.read(Json.object(answer.substring(4))).orElseThrow();
+        return DocumentCodec.read(SnapshotDocument.class, Json.object(answer.substring(4)))
+                .orElseThrow();
     }
 }

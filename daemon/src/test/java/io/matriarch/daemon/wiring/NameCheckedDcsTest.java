@@ -3,7 +3,7 @@ package io.matriarch.daemon.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.engine.rest.SnapshotDocument;
+import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Outcome;

@@ -2,8 +2,8 @@ package io.matriarch.daemon.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.engine.codec.ClusterCodec;
-import io.matriarch.engine.rest.SnapshotDocument;
 import io.matriarch.spi.StoreReport;
 import io.matriarch.spi.StoreReport.Server;
 import java.util.HashMap;

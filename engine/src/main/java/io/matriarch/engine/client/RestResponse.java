@@ -1,5 +1,8 @@
 package io.matriarch.engine.client;
 
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.codec.Json;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +24,54 @@ public record RestResponse(int status, String body, Map<String, String> headers)
     /** The body for printing. An HTML or empty body becomes one line of plain text. */
     public String text() {
         return ErrorBody.of(status, body);
+    }
+
+    /** The document in the body, whatever the status is. Empty if the body is anything else. */
+    public <T extends Record> Optional<T> as(Class<T> type) {
+        try {
+            return read(type);
+        } catch (IllegalArgumentException e) {
+            // An error page or plain text, which the caller reports.
+            return Optional.empty();
+        }
+    }
+
+    /** The documents in a body that is a JSON array. Empty if the body is anything else. */
+    public <T extends Record> List<T> asList(Class<T> type) {
+        try {
+            return Json.objects(body).stream()
+                    .flatMap(it -> DocumentCodec.read(type, it).stream())
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Empty if the body is another document.
+     *
+     * @throws IllegalArgumentException if it is not a JSON object
+     */
+    public <T extends Record> Optional<T> read(Class<T> type) {
+        return DocumentCodec.read(type, json());
+    }
+
+    /**
+     * @throws IllegalArgumentException if the body is not this document
+     */
+    public <T extends Record> T require(Class<T> type) {
+        return read(type)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("the response lacks a required field"));
+    }
+
+    /**
+     * The body without a type: for the dynamic configuration, and for printing it unchanged.
+     *
+     * @throws IllegalArgumentException if it is not a JSON object
+     */
+    public Map<String, Object> json() {
+        return Json.object(body);
     }
 
     public boolean isSuccess() {

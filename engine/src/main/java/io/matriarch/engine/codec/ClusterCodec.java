@@ -3,16 +3,10 @@ package io.matriarch.engine.codec;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CrossSiteMode;
-import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.MemberState;
-import io.matriarch.engine.model.PeerStatus;
-import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.SyncState;
-import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.MemberEntry;
@@ -21,12 +15,10 @@ import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,12 +30,6 @@ import java.util.TreeMap;
  * position of their leader stays unknown. Pure; safe for use by any thread.
  */
 public final class ClusterCodec {
-    private static final Set<MemberState> AT_REST =
-            EnumSet.of(
-                    MemberState.STOPPED,
-                    MemberState.CRASHED,
-                    MemberState.START_FAILED,
-                    MemberState.RESTART_FAILED);
 
     /** A field of the status that the peer neither writes nor looks at. */
     static final String FOLLOWED_SITE = "matriarch_followed_site";
@@ -241,93 +227,6 @@ public final class ClusterCodec {
     /** Empty while a bootstrap runs, then the system identifier. */
     public static Value initialize(String systemId) {
         return Value.of(systemId);
-    }
-
-    /**
-     * A member's answer to {@code GET /patroni}. Without a WAL position its PostgreSQL is down.
-     * Empty if it is no such answer, or if it does not show whether that PostgreSQL may accept
-     * writes.
-     */
-    public static Optional<PeerStatus> peerStatus(String json) {
-        Optional<Fields> answer = Fields.parse(json);
-        Optional<Fields> wal = answer.flatMap(a -> a.object("xlog").or(() -> a.object("wal")));
-        return wal.isPresent()
-                ? Optional.of(peerStatus(answer.orElseThrow(), wal.get()))
-                : answer.filter(ClusterCodec::isConclusive).map(ClusterCodec::stopped);
-    }
-
-    private static PeerStatus stopped(Fields answer) {
-        return new PeerStatus(
-                false,
-                false,
-                Lsn.ZERO,
-                Lsn.ZERO,
-                0,
-                tags(answer),
-                false,
-                isPatroni(answer),
-                election(answer),
-                problems(answer),
-                sender(answer));
-    }
-
-    private static PeerStatus.Sender sender(Fields answer) {
-        Fields about = answer.object("patroni").orElse(Fields.NONE);
-        return new PeerStatus.Sender(
-                about.text("name"), about.text("scope"), answer.text("database_system_identifier"));
-    }
-
-    private static boolean isPatroni(Fields answer) {
-        return answer.object("matriarch").isEmpty();
-    }
-
-    /** A server that starts or stops may accept writes, and only an election report says so. */
-    private static boolean isConclusive(Fields answer) {
-        return election(answer).isPresent()
-                || answer.text("state")
-                        .flatMap(MemberState::parse)
-                        .filter(AT_REST::contains)
-                        .isPresent();
-    }
-
-    private static Optional<ElectionReport> election(Fields answer) {
-        return answer.object("matriarch")
-                .flatMap(own -> own.object("election"))
-                .flatMap(TermCodec::report);
-    }
-
-    private static List<Problem> problems(Fields answer) {
-        return answer.object("matriarch")
-                .map(own -> ProblemCodec.read(own.values()))
-                .orElse(List.of());
-    }
-
-    private static Tags tags(Fields answer) {
-        return answer.object("tags").map(tags -> new Tags(tags.values())).orElse(Tags.NONE);
-    }
-
-    private static PeerStatus peerStatus(Fields answer, Fields wal) {
-        boolean primary =
-                wal.truthy("location")
-                        || answer.text("role")
-                                .filter(role -> role.equals("primary") || role.equals("master"))
-                                .isPresent();
-        Lsn received = wal.position("received_location").orElse(Lsn.ZERO);
-        Lsn replayed = wal.position("replayed_location").orElse(Lsn.ZERO);
-        return new PeerStatus(
-                true,
-                primary,
-                primary ? Lsn.ZERO : received.max(replayed),
-                primary ? Lsn.ZERO : replayed,
-                answer.integer("timeline"),
-                tags(answer),
-                // A diverged member sets this field only so that Patroni does not wait for it.
-                answer.truthy("watchdog_failed")
-                        && election(answer).filter(ElectionReport::diverged).isEmpty(),
-                isPatroni(answer),
-                election(answer),
-                problems(answer),
-                sender(answer));
     }
 
     private static Map<String, String> flat(Map<String, Object> fields) {

@@ -54,7 +54,7 @@ public record Fields(Map<String, Object> values) {
         return number(values.get(key));
     }
 
-    static Optional<Long> number(Object value) {
+    public static Optional<Long> number(Object value) {
         if (value instanceof Integer || value instanceof Long) {
             return Optional.of(((Number) value).longValue());
         }
@@ -78,13 +78,16 @@ public record Fields(Map<String, Object> values) {
 
     /** Present and neither false, zero nor empty. */
     public boolean truthy(String key) {
-        Object value = values.get(key);
+        return isTruthy(values.get(key));
+    }
+
+    public static boolean isTruthy(Object value) {
         if (value instanceof Number number) {
             return number.doubleValue() != 0;
         }
         return value != null
                 && !Boolean.FALSE.equals(value)
-                && !value.toString().isEmpty()
+                && !"".equals(value)
                 && !List.of().equals(value)
                 && !Map.of().equals(value);
     }

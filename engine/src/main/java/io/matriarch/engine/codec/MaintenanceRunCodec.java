@@ -85,7 +85,7 @@ public final class MaintenanceRunCodec {
         read(view).ifPresent(run -> document.put(KEY, progress(run)));
     }
 
-    private static Map<String, Object> progress(MaintenanceRun run) {
+    public static Map<String, Object> progress(MaintenanceRun run) {
         Map<String, Object> fields = fields(run);
         fields.remove("data");
         fields.remove("ping");

@@ -12,18 +12,11 @@ import java.util.Optional;
 
 /** Problems as JSON, for the REST API. */
 public final class ProblemCodec {
-    /** The field that holds a list of problems. */
-    public static final String KEY = "problems";
 
     /** A member has far fewer. The limit bounds the work for a faulty response. */
-    private static final int MAX_PROBLEMS = 500;
+    public static final int MAX_PROBLEMS = 500;
 
     private ProblemCodec() {}
-
-    /** The JSON array. */
-    public static List<Map<String, Object>> values(List<Problem> problems) {
-        return problems.stream().map(ProblemCodec::values).toList();
-    }
 
     /** {@code ok}, or the highest severity. */
     public static String status(List<Problem> problems) {
@@ -34,7 +27,7 @@ public final class ProblemCodec {
                 .orElse("ok");
     }
 
-    private static Map<String, Object> values(Problem problem) {
+    public static Map<String, Object> values(Problem problem) {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("code", problem.code());
         values.put("severity", problem.severity().key());
@@ -49,22 +42,8 @@ public final class ProblemCodec {
         return values;
     }
 
-    /** The problems in the field {@link #KEY}. Items without a code or a time are skipped. */
-    public static List<Problem> read(Map<String, Object> document) {
-        if (!(document.get(KEY) instanceof List<?> items)) {
-            return List.of();
-        }
-        return items.stream()
-                .limit(MAX_PROBLEMS)
-                .flatMap(
-                        item ->
-                                item instanceof Map<?, ?> map
-                                        ? problem(new Fields(Json.keyed(map))).stream()
-                                        : Optional.<Problem>empty().stream())
-                .toList();
-    }
-
-    private static Optional<Problem> problem(Fields fields) {
+    /** Empty without a code or a time. */
+    public static Optional<Problem> problem(Fields fields) {
         Optional<String> code = fields.text("code");
         Optional<OffsetDateTime> since = fields.text("since").flatMap(IsoTime::parse);
         if (code.isEmpty() || since.isEmpty()) {

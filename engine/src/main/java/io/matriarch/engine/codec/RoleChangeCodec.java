@@ -65,7 +65,7 @@ public final class RoleChangeCodec {
         return Fields.parse(json).flatMap(RoleChangeCodec::parse);
     }
 
-    private static Optional<RoleChange> parse(Fields fields) {
+    public static Optional<RoleChange> parse(Fields fields) {
         Optional<Instant> at = time(fields, "at");
         Optional<String> to = fields.text("to");
         if (at.isEmpty() || to.isEmpty()) {

@@ -127,7 +127,7 @@ public final class TermCodec {
         return values;
     }
 
-    static Optional<ElectionReport> report(Fields fields) {
+    public static Optional<ElectionReport> report(Fields fields) {
         Optional<WalPosition> wal =
                 fields.object("wal_branch")
                         .flatMap(TermCodec::branch)

@@ -76,22 +76,6 @@ public final class UpgradeCodec {
                         optionalTexts(json, "done").stream().map(UpgradeStep::parse).toList()));
     }
 
-    public static Map<String, Object> write(UpgradeFindings findings) {
-        return Map.of(
-                "from",
-                findings.from(),
-                "to",
-                findings.to(),
-                "checksums",
-                findings.checksums(),
-                "obstacles",
-                findings.obstacles(),
-                "notes",
-                findings.notes(),
-                "awaited_slots",
-                findings.awaitedSlots());
-    }
-
     public static UpgradeFindings findings(Map<String, Object> json) {
         Fields fields = new Fields(json);
         return new UpgradeFindings(

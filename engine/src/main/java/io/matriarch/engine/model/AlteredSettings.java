@@ -3,7 +3,6 @@ package io.matriarch.engine.model;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -12,22 +11,6 @@ import java.util.stream.Stream;
  * @param values by name; a text, which can contain a secret, is replaced by a short checksum
  */
 public record AlteredSettings(Map<String, String> values) {
-    private static final String KEY = "alter_system";
-
-    /** The response of {@code POST /settings-check}. */
-    public Map<String, Object> document() {
-        return Map.of(KEY, values);
-    }
-
-    /** Reads a {@link #document}; empty for any other object. */
-    public static Optional<AlteredSettings> read(Map<String, Object> document) {
-        if (!(document.get(KEY) instanceof Map<?, ?> fields)) {
-            return Optional.empty();
-        }
-        Map<String, String> values = new TreeMap<>();
-        fields.forEach((name, value) -> values.put(String.valueOf(name), String.valueOf(value)));
-        return Optional.of(new AlteredSettings(values));
-    }
 
     /** Names the parameters that differ between two members, if both have reported theirs. */
     public static Optional<String> difference(

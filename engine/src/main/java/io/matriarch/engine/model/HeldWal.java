@@ -53,11 +53,4 @@ public record HeldWal(SortedMap<String, Long> slots) {
                 slot,
                 bytes / (bytes < GIGABYTE ? MEGABYTE : GIGABYTE));
     }
-
-    /** As the REST API shows it; nothing if there is nothing to tell. */
-    public void putInto(Map<String, Object> document) {
-        if (!slots.isEmpty()) {
-            document.put("wal_held_by_slots", slots);
-        }
-    }
 }

@@ -1,8 +1,6 @@
 package io.matriarch.engine.model;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -12,33 +10,6 @@ import java.util.stream.Collectors;
  */
 public record LoginRejection(String client, String server, String role, String error) {
     public static final String REPLICATION = "replication";
-
-    private static final String KEY = "rejections";
-
-    /** The response of {@code POST /login-check}. */
-    public static Map<String, Object> document(List<LoginRejection> rejections) {
-        return Map.of(KEY, rejections.stream().map(LoginRejection::fields).toList());
-    }
-
-    private Map<String, String> fields() {
-        return Map.of("client", client, "server", server, "role", role, "error", error);
-    }
-
-    /** Reads a {@link #document}. */
-    public static List<LoginRejection> read(Map<String, Object> document) {
-        List<LoginRejection> rejections = new ArrayList<>();
-        for (Object item : document.get(KEY) instanceof List<?> list ? list : List.of()) {
-            if (item instanceof Map<?, ?> fields) {
-                rejections.add(
-                        new LoginRejection(
-                                String.valueOf(fields.get("client")),
-                                String.valueOf(fields.get("server")),
-                                String.valueOf(fields.get("role")),
-                                String.valueOf(fields.get("error"))));
-            }
-        }
-        return rejections;
-    }
 
     public static String text(List<LoginRejection> rejections) {
         return rejections.stream().map(LoginRejection::text).collect(Collectors.joining("; "));

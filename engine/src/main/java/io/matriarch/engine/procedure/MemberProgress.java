@@ -1,7 +1,6 @@
 package io.matriarch.engine.procedure;
 
 import io.matriarch.engine.codec.Json;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,17 +22,6 @@ public record MemberProgress(
         Optional<String> failure,
         long activity,
         List<String> warnings) {
-
-    public Map<String, Object> toJson() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("state", state);
-        json.put("revision", revision);
-        running.ifPresent(step -> json.put("running", step));
-        failure.ifPresent(reason -> json.put("failure", reason));
-        json.put("activity", activity);
-        json.put("warnings", warnings);
-        return json;
-    }
 
     /**
      * @throws IllegalArgumentException if this is not a member's progress

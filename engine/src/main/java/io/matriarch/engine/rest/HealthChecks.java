@@ -1,5 +1,6 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.api.ReportedState;
 import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
@@ -23,7 +24,7 @@ public final class HealthChecks {
 
     private final RequestTarget target;
     private final MemberReport report;
-    private final Reported reported;
+    private final ReportedState reported;
     private final boolean primary;
     private final boolean standbyLeader;
     private final boolean leader;
@@ -32,7 +33,7 @@ public final class HealthChecks {
     private HealthChecks(RequestTarget target, MemberReport report) {
         this.target = target;
         this.report = report;
-        this.reported = new Reported(report);
+        this.reported = new ReportedState(report);
         Role role = reported.role();
         boolean standbyCluster = report.settings().otherSite().isPresent();
         boolean plainReplica = replicaCheck();
@@ -96,7 +97,7 @@ public final class HealthChecks {
         if (report.holdsLease()) {
             return OK;
         }
-        Reported reported = new Reported(report);
+        ReportedState reported = new ReportedState(report);
         Optional<PostgresStatus> status = reported.status();
         if (!reported.running()
                 || status.isEmpty()

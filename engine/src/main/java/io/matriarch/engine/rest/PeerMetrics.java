@@ -1,5 +1,6 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.api.ReportedState;
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.metrics.MetricsText;
@@ -29,13 +30,13 @@ public final class PeerMetrics {
     private static final int UNKNOWN_STATE = -1;
 
     private final MemberReport report;
-    private final Reported reported;
+    private final ReportedState reported;
     private final Optional<PostgresStatus> status;
     private final MetricsText text;
 
     private PeerMetrics(MemberReport report, MetricsText text) {
         this.report = report;
-        this.reported = new Reported(report);
+        this.reported = new ReportedState(report);
         this.status = reported.status();
         this.text = text;
     }
@@ -108,7 +109,7 @@ public final class PeerMetrics {
                         "patroni_xlog_received_location",
                         "Current location of the received Postgres transaction log, 0 if this node"
                                 + " is not a replica.")
-                .sample(bytes(standby.map(StatusDocument::received)));
+                .sample(bytes(standby.map(ReportedState::received)));
         text.counter(
                         "patroni_xlog_replayed_location",
                         "Current location of the replayed Postgres transaction log, 0 if this node"

@@ -1,8 +1,8 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -32,6 +32,7 @@ public final class PeerProbe implements PeerPort {
     private static final Logger LOG = LoggerFactory.getLogger(PeerProbe.class);
     private static final int OK = 200;
     private static final int FAILSAFE_OFF = 502;
+    private static final String WARM_UP_STATUS = "{\"xlog\":{},\"patroni\":{},\"matriarch\":{}}";
     private static final PeerStatus PORT_OPEN =
             new PeerStatus(false, false, Lsn.ZERO, 0, Tags.NONE, false);
 
@@ -45,6 +46,8 @@ public final class PeerProbe implements PeerPort {
     public PeerProbe(Scheduler scheduler, Supplier<RestClient> client) {
         this.scheduler = scheduler;
         this.client = client;
+        // The first use of the codec takes about 0.1 s, which must not delay an election.
+        CompletableFuture.runAsync(() -> status(new RestResponse(OK, WARM_UP_STATUS)));
     }
 
     @Override
@@ -144,6 +147,8 @@ public final class PeerProbe implements PeerPort {
     }
 
     private static Optional<PeerStatus> status(RestResponse answer) {
-        return answer.status() == OK ? ClusterCodec.peerStatus(answer.body()) : Optional.empty();
+        return answer.status() == OK
+                ? answer.as(StatusDocument.class).flatMap(StatusDocument::peerStatus)
+                : Optional.empty();
     }
 }

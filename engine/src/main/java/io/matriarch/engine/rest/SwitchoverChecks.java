@@ -1,5 +1,6 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.api.ReportedState;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HostDefect;
@@ -112,7 +113,7 @@ public final class SwitchoverChecks {
         if (request.leader().isPresent() && !request.leader().equals(view.leader())) {
             return Verdict.refused(412, "leader name does not match");
         }
-        boolean synchronous = Reported.synchronousMode(settings) == SynchronousMode.ON;
+        boolean synchronous = ReportedState.synchronousMode(settings) == SynchronousMode.ON;
         List<Member> known =
                 view.members().values().stream()
                         .filter(member -> !member.equals(Member.named(member.name())))

@@ -6,6 +6,8 @@ import static io.matriarch.engine.model.SampleTerms.term;
 import static io.matriarch.engine.model.SampleTerms.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.api.StatusDocument;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ElectionReport;
@@ -157,8 +159,7 @@ class TermCodecTest {
                                 "matriarch",
                                 Map.of("election", TermCodec.values(report))));
 
-        assertThat(ClusterCodec.peerStatus(response).flatMap(PeerStatus::election))
-                .contains(report);
+        assertThat(peerStatus(response).flatMap(PeerStatus::election)).contains(report);
     }
 
     @Test
@@ -217,5 +218,11 @@ class TermCodecTest {
         assertThat(ValueReader.status(Json.compact(value.fields())))
                 .as("as annotations")
                 .isEqualTo(status);
+    }
+
+    private static Optional<PeerStatus> peerStatus(String body) {
+        return new RestResponse(200, body)
+                .as(StatusDocument.class)
+                .flatMap(StatusDocument::peerStatus);
     }
 }

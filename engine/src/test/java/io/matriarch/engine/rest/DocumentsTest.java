@@ -2,6 +2,8 @@ package io.matriarch.engine.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.api.ClusterDocument;
+import io.matriarch.engine.api.DocumentCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PendingChange;
@@ -39,6 +41,14 @@ class DocumentsTest {
                                 + " true}, \"database_system_identifier\":"
                                 + " \"7711187191231420287\", \"patroni\": {\"version\":"
                                 + " \"4.1.4\", \"scope\": \"demo\", \"name\": \"pg1\"}}");
+    }
+
+    @Test
+    void unknownValuesOfARunningStandbyAreNull() {
+        Situation situation = Situation.replica();
+        situation.timeline = 0;
+        assertThat(situation.document())
+                .contains("\"replayed_timestamp\": null, \"paused\": false}, \"timeline\": null,");
     }
 
     @Test
@@ -169,14 +179,14 @@ class DocumentsTest {
         Situation promoting = Situation.replica();
         promoting.role = Role.PROMOTED;
 
-        assertThat(StatusDocument.of(promoting.report(), false)).containsEntry("role", "primary");
+        assertThat(promoting.patroniFields(false)).containsEntry("role", "primary");
         promoting.holdsLease = true;
-        assertThat(StatusDocument.of(promoting.report(), false)).containsEntry("role", "replica");
+        assertThat(promoting.patroniFields(false)).containsEntry("role", "replica");
     }
 
     @Test
     void failsafe() {
-        assertThat(Json.spaced(StatusDocument.of(Situation.replica().report(), true)))
+        assertThat(Json.spaced(Situation.replica().patroniFields(true)))
                 .contains("\"failsafe_mode_is_active\": true, \"dcs_last_seen\": ");
         assertThat(Situation.replica().document()).doesNotContain("failsafe");
     }
@@ -243,7 +253,13 @@ class DocumentsTest {
             Situation situation = Situation.replica();
             situation.entries.put(
                     EntryKind.CONFIG, "{\"pause\":true,\"" + key + "\":" + value + "}");
-            assertThat(ClusterDocument.of(situation.view(), "demo")).containsEntry("pause", true);
+            assertThat(
+                            ClusterDocument.of(
+                                            situation.view(),
+                                            ClusterSettings.of(situation.view()),
+                                            "demo")
+                                    .pause())
+                    .isTrue();
         }
     }
 
@@ -261,7 +277,8 @@ class DocumentsTest {
     }
 
     private static String cluster(Situation situation) {
-        return Json.spaced(ClusterDocument.of(situation.view(), situation.settings(), "demo"));
+        return DocumentCodec.text(
+                ClusterDocument.of(situation.view(), situation.settings(), "demo"));
     }
 
     private static Map<String, Object> sender(String name) {

@@ -1,5 +1,7 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -178,7 +180,15 @@ final class Situation {
     }
 
     String document() {
-        return Json.spaced(StatusDocument.of(report(), false));
+        return Json.spaced(patroniFields(false));
+    }
+
+    Map<String, Object> patroniFields(boolean failsafe) {
+        Map<String, Object> json =
+                DocumentCodec.write(
+                        StatusDocument.of(report(), failsafe, Optional.empty(), List.of()));
+        json.remove("matriarch");
+        return json;
     }
 
     int code(String target) {

@@ -2,7 +2,8 @@ package io.matriarch.engine.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.api.StatusDocument;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.FailsafeQuestion;
@@ -22,7 +23,7 @@ class ClusterPeersTest implements PeerPort {
 
     @Override
     public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
-        to.accept(Optional.of(ClusterCodec.peerStatus(response).orElseThrow()));
+        to.accept(Optional.of(peerStatus(response).orElseThrow()));
     }
 
     @Override
@@ -54,5 +55,11 @@ class ClusterPeersTest implements PeerPort {
                 .probe(Member.named(asked), Duration.ZERO, it -> received.add(it.isPresent()));
 
         assertThat(received).containsExactly(counts);
+    }
+
+    private static Optional<PeerStatus> peerStatus(String body) {
+        return new RestResponse(200, body)
+                .as(StatusDocument.class)
+                .flatMap(StatusDocument::peerStatus);
     }
 }

@@ -7,8 +7,8 @@ import static io.matriarch.engine.model.Records.with;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.codec.ProblemCodec;
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.ProblemsDocument;
 import io.matriarch.engine.decide.explain.Foresight;
 import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.Situation;
@@ -276,10 +276,16 @@ class ProblemListTest {
                         "\u001b[2Jerror",
                         "fix",
                         Optional.of("x"));
-        String json = Json.compact(Map.of("problems", ProblemCodec.values(List.of(problem))));
-        assertThat(ProblemCodec.read(Json.object(json))).containsExactly(problem);
+        String json = DocumentCodec.text(ProblemsDocument.of("demo", "a", List.of(problem)));
+        assertThat(DocumentCodec.parse(ProblemsDocument.class, json).orElseThrow().problems())
+                .containsExactly(problem);
         assertThat(problem.summary() + problem.evidence()).isEqualTo("a b[2Jerror");
-        assertThat(ProblemCodec.read(Json.object("{\"problems\": [1, {}, {\"code\": \"x\"}]}")))
+        assertThat(
+                        DocumentCodec.parse(
+                                        ProblemsDocument.class,
+                                        "{\"problems\": [1, {}, {\"code\": \"x\"}]}")
+                                .orElseThrow()
+                                .problems())
                 .isEmpty();
     }
 }

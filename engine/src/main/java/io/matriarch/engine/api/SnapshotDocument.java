@@ -1,4 +1,4 @@
-package io.matriarch.engine.rest;
+package io.matriarch.engine.api;
 
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
@@ -13,46 +13,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The entries of a cluster as a member read them from the store: the body of {@code /snapshot}.
+ * The response of {@code GET /snapshot}: the cluster's keys, as a member has read them.
  *
- * @param path of the cluster's keys, by which a reader knows whose they are
- * @param fresh whether the store was read for this answer; else it is the last reading that the
- *     member remembers
- * @param age of a remembered reading
- * @param snapshot without what guards a write: who wants to write reads the store
+ * @param path of the keys in the DCS, which identifies the cluster
+ * @param fresh whether the DCS was read for this request; otherwise this is the member's last read
+ * @param age of that last read, in seconds
+ * @param entries the text of each key, by its name below the path
  */
-public record SnapshotDocument(String path, boolean fresh, Duration age, Snapshot snapshot) {
+public record SnapshotDocument(
+        @Required String path,
+        @Required boolean fresh,
+        @Required long age,
+        @Required Map<String, Object> entries) {
     private static final Version NONE = new Version("");
 
-    /** As it is sent. */
-    public Map<String, Object> values() {
+    public static SnapshotDocument of(String path, boolean fresh, Duration age, Snapshot snapshot) {
         Map<String, Object> entries = new LinkedHashMap<>();
         for (EntryKind kind : EntryKind.values()) {
             snapshot.entry(kind).ifPresent(entry -> entries.put(kind.key(), entry.text()));
         }
         snapshot.members()
                 .forEach((name, entry) -> entries.put(EntryKind.MEMBER.key() + name, entry.text()));
-        Map<String, Object> values = new LinkedHashMap<>();
-        values.put("path", path);
-        values.put("fresh", fresh);
-        values.put("age", age.toSeconds());
-        values.put("entries", entries);
-        return values;
+        return new SnapshotDocument(path, fresh, age.toSeconds(), entries);
     }
 
-    /**
-     * Empty for any other document: members that do not know the route answer it with their status.
-     */
-    public static Optional<SnapshotDocument> read(Map<String, Object> values) {
-        if (!(values.get("path") instanceof String path)
-                || !(values.get("fresh") instanceof Boolean fresh)
-                || !(values.get("age") instanceof Number age)
-                || !(values.get("entries") instanceof Map<?, ?> entries)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new SnapshotDocument(
-                        path, fresh, Duration.ofSeconds(age.longValue()), snapshot(entries)));
+    /** The keys without their versions, so a writer must read the DCS itself. */
+    public Snapshot snapshot() {
+        return snapshot(entries);
     }
 
     /** A snapshot of these texts, by their keys below the cluster's path. */

@@ -1,4 +1,4 @@
-package io.matriarch.engine.rest;
+package io.matriarch.engine.api;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
@@ -11,16 +11,14 @@ import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresStatus;
 import java.util.Optional;
 
-/**
- * The words that the API derives from a report; used by its documents and its health checks alike.
- */
-record Reported(MemberReport report) {
-    Optional<PostgresStatus> status() {
+/** The state and role that the REST API reports, in documents, health checks and metrics alike. */
+public record ReportedState(MemberReport report) {
+    public Optional<PostgresStatus> status() {
         return report.local().flatMap(LocalState::status);
     }
 
     /** {@code unknown} when the server should answer queries and did not. */
-    String state() {
+    public String state() {
         return report.local()
                 .map(
                         local ->
@@ -30,12 +28,12 @@ record Reported(MemberReport report) {
                 .orElse("unknown");
     }
 
-    boolean running() {
+    public boolean running() {
         return state().equals(MemberState.RUNNING.text());
     }
 
-    /** What the server says it is; without its answer, the remembered role. */
-    Role role() {
+    /** The server's role; the last known one if it does not respond. */
+    public Role role() {
         Role remembered = report.local().map(LocalState::role).orElse(Role.UNINITIALIZED);
         return status().map(
                         s ->
@@ -47,7 +45,7 @@ record Reported(MemberReport report) {
                 .orElse(remembered);
     }
 
-    Optional<String> replicationState() {
+    public Optional<String> replicationState() {
         return status().filter(PostgresStatus::inRecovery)
                 .map(
                         s ->
@@ -58,7 +56,7 @@ record Reported(MemberReport report) {
     }
 
     /** Listed in the sync key while synchronous mode is on. */
-    boolean synchronousStandby(SynchronousMode mode) {
+    public boolean synchronousStandby(SynchronousMode mode) {
         return synchronousMode(report.settings()) == mode
                 && status().isPresent()
                 && role() == Role.REPLICA
@@ -69,13 +67,18 @@ record Reported(MemberReport report) {
     }
 
     /** The farthest position of the upstream that this member knows of; zero when none. */
-    Lsn upstreamPosition() {
+    public Lsn upstreamPosition() {
         Lsn published = report.view().map(view -> view.status().optime()).orElse(Lsn.ZERO);
         return published.max(status().map(PostgresStatus::latestEnd).orElse(Lsn.ZERO));
     }
 
+    /** A standby that restores from an archive has received what it has replayed. */
+    public static Lsn received(PostgresStatus status) {
+        return status.received().isZero() ? status.replayed() : status.received();
+    }
+
     /** A standby cluster has no synchronous standbys, whatever is configured. */
-    static SynchronousMode synchronousMode(Settings settings) {
+    public static SynchronousMode synchronousMode(Settings settings) {
         return settings.otherSite().isPresent() ? SynchronousMode.OFF : settings.synchronousMode();
     }
 }
