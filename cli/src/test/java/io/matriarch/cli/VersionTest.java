@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code version} tells Matriarch members from Patroni members. */
 class VersionTest {
@@ -27,6 +29,18 @@ class VersionTest {
     void outputUnderPatronictlsNameIsUnchanged() throws IOException {
         assertThat(output("patronictl", MATRIARCH))
                 .isEqualTo("patronictl version 4.1.4\n\npg1: Patroni 4.1.4 PostgreSQL 15.18\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"matriarchctl", "patronictl"})
+    void theOptionPrintsTheSameAsTheCommand(String program) throws IOException {
+        try (CtlRun ctl = new CtlRun().calledAs(program)) {
+            CtlRun.Result result = ctl.run("", "--version");
+            assertThat(result.out())
+                    .startsWith(program + " version ")
+                    .isEqualTo(ctl.run("", "version").out());
+            assertThat(result.code()).isZero();
+        }
     }
 
     private static String output(String program, String fields) throws IOException {

@@ -68,6 +68,12 @@ public final class RootCommand implements Callable<Integer> {
             description = "Show this help and exit.")
     private boolean help;
 
+    @CommandLine.Option(
+            names = "--version",
+            versionHelp = true,
+            description = "Show the version and exit.")
+    private boolean version;
+
     @Spec private CommandSpec spec;
 
     public RootCommand(Surroundings surroundings) {
@@ -80,9 +86,12 @@ public final class RootCommand implements Callable<Integer> {
      */
     public CommandLine line(List<String> arguments) {
         CommandLine line = new CommandLine(this);
+        line.getCommandSpec()
+                .versionProvider(() -> new String[] {VersionCommand.ownVersion(surroundings)});
         List<Class<? extends CtlCommand>> meant =
                 COMMANDS.stream().filter(type -> arguments.contains(name(type))).toList();
-        boolean all = meant.isEmpty() || arguments.contains("--help");
+        boolean all =
+                meant.isEmpty() && !arguments.contains("--version") || arguments.contains("--help");
         (all ? COMMANDS : meant).forEach(line::addSubcommand);
         Optional.ofNullable(line.getSubcommands().get("generate"))
                 .ifPresent(generate -> addSubcommands(generate, arguments, all));

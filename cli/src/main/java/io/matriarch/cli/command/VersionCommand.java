@@ -2,6 +2,7 @@ package io.matriarch.cli.command;
 
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.MemberApi;
@@ -33,16 +34,16 @@ final class VersionCommand extends CtlCommand {
             description = "Names of the members (default: all).")
     private List<String> names = List.of();
 
+    static String ownVersion(Surroundings surroundings) {
+        String full = Product.version() + " (compatible with Patroni " + Product.PEER_VERSION + ")";
+        return surroundings.name()
+                + " version "
+                + (surroundings.isStrictByName() ? full : Product.PEER_VERSION);
+    }
+
     @Override
     Verdict act() {
-        String own =
-                surroundings().isStrictByName()
-                        ? Product.version()
-                                + " (compatible with Patroni "
-                                + Product.PEER_VERSION
-                                + ")"
-                        : Product.PEER_VERSION;
-        console().line(surroundings().name() + " version " + own);
+        console().line(ownVersion(surroundings()));
         if (cluster == null) {
             return Verdict.DONE;
         }
