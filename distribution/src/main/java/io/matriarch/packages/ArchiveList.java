@@ -38,14 +38,16 @@ final class ArchiveList {
      *   <li>Classes of plug-ins, which have a source. They belong in the second archive.
      *   <li>picocli's lambdas and constants. Java 25 cannot link its classes in an archive, because
      *       their bytecode is too old.
-     *   <li>TLS and cryptography. The whole archive becomes resident, also in a daemon that uses no
-     *       TLS.
+     *   <li>Bouncy Castle, whose jars are signed. Java does not archive those.
      * </ul>
      */
     private static final Pattern OMITTED =
+            Pattern.compile(" source: |^@.*picocli/|org/bouncycastle/");
+
+    /** Left out for the daemon. Its whole archive becomes resident, also if it uses no TLS. */
+    private static final Pattern CRYPTOGRAPHY =
             Pattern.compile(
-                    " source: |^@.*picocli/"
-                            + "|sun/security/(ssl|ec|rsa|x509|pkcs|pkcs12|util)/|(com/sun|javax)/crypto/"
+                    "sun/security/(ssl|ec|rsa|x509|pkcs|pkcs12|util)/|(com/sun|javax)/crypto/"
                             + "|java/security/(cert|interfaces|spec)/|jdk/internal/icu/");
 
     /**
@@ -102,6 +104,9 @@ final class ArchiveList {
             lines.removeIf(line -> line.startsWith("@cp "));
         }
         lines.removeIf(OMITTED.asPredicate());
+        if (daemon) {
+            lines.removeIf(CRYPTOGRAPHY.asPredicate());
+        }
         // Lambdas come after the classes that they stand in.
         Files.write(
                 list,

@@ -4,8 +4,9 @@ import java.security.Provider;
 
 /**
  * Adds the key store type {@code PEM}, so that the bundled Java runtime can use the operating
- * system's CA certificates as its default trust store. {@code dev/runtime} registers this class,
- * and the launchers select the file.
+ * system's CA certificates as its default trust store. {@code dev/runtime} registers its name, and
+ * the launchers select the file. It is declared as a service, so that Java finds it before it
+ * initializes Bouncy Castle, which comes later on the class path.
  */
 public final class PemProvider extends Provider {
     private static final long serialVersionUID = 1;

@@ -3,6 +3,7 @@ package io.matriarch.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +59,30 @@ class ClassArchiveTest {
         assertThat(String.join("\n", said(launch(Product.home(), PRINT_ARCHIVE, file.toString()))))
                 .contains("org.apache.ratis.server.impl.LeaderStateImpl")
                 .doesNotContain("io.etcd.jetcd.Client");
+    }
+
+    /** Only the packages' runtime, on which the long suites run, can load Bouncy Castle here. */
+    @Test
+    void aCommandTakesTlsFromTheArchiveAndLoadsNoBouncyCastle(@TempDir Path directory)
+            throws Exception {
+        said(new ProcessBuilder(Product.home().resolve("bin/java-setup").toString()).start());
+        // The command sets TLS up before it finds that the port is closed.
+        String config =
+                "{scope: a, ctl: {members: ['https://127.0.0.1:%s']}}"
+                        .formatted(LoopbackPorts.free(1).get(0));
+        Path file = Files.writeString(directory.resolve("ctl.yml"), config);
+        String ctl = Product.home().resolve("bin/matriarchctl").toString();
+        ProcessBuilder builder = new ProcessBuilder(ctl, "-c", file.toString(), "list");
+        builder.environment().put("MATRIARCH_JAVA_OPTS", "-Xlog:class+load");
+        List<String> output =
+                builder.redirectErrorStream(true).start().inputReader().lines().toList();
+
+        assertThat(output).filteredOn(line -> line.contains("] org.bouncycastle.")).isEmpty();
+        assertThat(output)
+                .filteredOn(line -> line.contains("] sun.security.ssl.SSLContextImpl "))
+                .singleElement()
+                .asString()
+                .contains("source: shared");
     }
 
     /** Of jars with a space in their path Java 17 keeps no class (JDK-8339460). */
