@@ -117,8 +117,8 @@ public final class MemberSnapshots {
     }
 
     /**
-     * The first request also loads the TLS code and the system's CAs, which can exceed its timeout
-     * on a busy machine. There may be no DCS section to fall back on.
+     * The first request also loads the code for a TLS handshake, which can exceed its timeout on a
+     * busy machine. There may be no DCS section to fall back on.
      */
     private Optional<Told> retryFirstOverTls() {
         String first = addresses.get(0);

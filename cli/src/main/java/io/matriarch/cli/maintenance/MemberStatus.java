@@ -40,7 +40,12 @@ record MemberStatus(StatusDocument document, Optional<String> failure) {
             RestResponse response = api.get(member, "/patroni", MemberApi.SHORT);
             return response.as(StatusDocument.class)
                     .map(document -> new MemberStatus(document, Optional.empty()))
-                    .orElseGet(() -> failed("HTTP status " + response.status()));
+                    .orElseGet(
+                            () ->
+                                    failed(
+                                            response.isSuccess()
+                                                    ? "the response is not a JSON object"
+                                                    : "HTTP status " + response.status()));
         } catch (NoResponseException e) {
             return failed(e.getMessage());
         }

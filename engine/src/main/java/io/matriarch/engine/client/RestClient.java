@@ -106,12 +106,9 @@ public final class RestClient implements MemberApi {
     }
 
     private void loadTlsFiles() {
-        if (config.certFile().isPresent() || config.caCert().isPresent()) {
-            setUpTls();
+        if (config.certFile().isEmpty() && config.caCert().isEmpty()) {
+            return;
         }
-    }
-
-    private void setUpTls() {
         try {
             tlsClient(ANY);
         } catch (IllegalArgumentException e) {
@@ -179,7 +176,11 @@ public final class RestClient implements MemberApi {
         }
         if (operator && isTls(to)) {
             // Before the timeout begins, because reading the system's CAs can take longer.
-            setUpTls();
+            try {
+                tlsClient(ANY);
+            } catch (IllegalArgumentException e) {
+                return CompletableFuture.failedFuture(NoResponseException.of(to, e, timeout));
+            }
         }
         long millis = Math.max(1, timeout.toMillis());
         request.timeout(Duration.ofMillis(millis));

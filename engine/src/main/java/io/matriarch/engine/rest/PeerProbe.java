@@ -84,10 +84,7 @@ public final class PeerProbe implements PeerPort {
 
     private static Word word(RestResponse answer) {
         if (answer.status() == OK && answer.body().equals("Accepted")) {
-            return new Word(
-                    true,
-                    "",
-                    Optional.ofNullable(answer.headers().get("lsn")).flatMap(PeerProbe::position));
+            return new Word(true, "", answer.header("lsn").flatMap(PeerProbe::position));
         }
         return answer.status() == FAILSAFE_OFF
                 ? Word.refusal("has failsafe_mode off")
