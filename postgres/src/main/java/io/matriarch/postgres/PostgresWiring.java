@@ -216,6 +216,7 @@ final class PostgresWiring {
         DiscardedWal discarded = new DiscardedWal(installation);
         DivergedWal diverged = new DivergedWal(installation, tracker, dcs, memberFiles, discarded);
         OutsideServer outside = new OutsideServer(installation, tracker, dcs, files);
+        ReplayBlockers blockers = new ReplayBlockers(installation, tracker, io);
         Promoter promoter =
                 new Promoter(
                         installation,
@@ -227,7 +228,7 @@ final class PostgresWiring {
                         stopper,
                         guardian,
                         reloader,
-                        io);
+                        blockers);
         Bootstrapper bootstrapper =
                 new Bootstrapper(
                         installation, tracker, lifecycle, memberFiles, files, starter, stopper, io);
@@ -375,7 +376,6 @@ final class PostgresWiring {
                         starter,
                         stopper,
                         callbacks);
-        ReplayBlockers blockers = new ReplayBlockers(installation, tracker, io);
         WalFetcher walFetcher =
                 new WalFetcher(
                         installation,

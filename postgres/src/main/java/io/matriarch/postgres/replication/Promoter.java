@@ -28,7 +28,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -72,8 +71,8 @@ public final class Promoter {
             Stopper stopper,
             Guardian guardian,
             Reloader reloader,
-            Executor background) {
-        this.blockers = new ReplayBlockers(installation, tracker, background);
+            ReplayBlockers blockers) {
+        this.blockers = blockers;
         this.installation = installation;
         this.tracker = tracker;
         this.lifecycle = lifecycle;

@@ -56,22 +56,20 @@ public final class ReplayBlockers {
 
     /** For a standby that must fetch WAL: it starts no WAL receiver while its replay is blocked. */
     void unblock(Cancellation cancellation) {
-        long deadline = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
         try (Watch watch = watch(Duration.ZERO)) {
-            while (watch.pollsWithoutConflict < POLLS_TO_FIND_CONFLICT
-                    && System.nanoTime() - deadline < 0) {
-                if (!cancellation.tick()) {
-                    return;
-                }
-            }
+            watch.awaitNoConflict(cancellation);
         }
     }
 
-    /** Also for the settings that a killed daemon has left behind. */
-    void restoreSettings() {
-        if (StandbyDelayOverride.remove(installation.get())) {
+    /**
+     * Also for the settings that a killed daemon has left behind. Returns whether it found them.
+     */
+    boolean restoreSettings() {
+        boolean removed = StandbyDelayOverride.remove(installation.get());
+        if (removed) {
             tracker.postmaster().ifPresent(postmaster -> signal("HUP", postmaster.pid()));
         }
+        return removed;
     }
 
     private boolean signal(String name, long pid) {
@@ -90,6 +88,17 @@ public final class ReplayBlockers {
         private volatile int pollsWithoutConflict;
         private volatile Optional<String> failure = Optional.empty();
 
+        /** Waits a few seconds at most. */
+        void awaitNoConflict(Cancellation cancellation) {
+            long deadline = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
+            while (pollsWithoutConflict < POLLS_TO_FIND_CONFLICT
+                    && System.nanoTime() - deadline < 0) {
+                if (!cancellation.tick()) {
+                    return;
+                }
+            }
+        }
+
         /** Why replay cannot continue until the server is stopped. */
         Optional<String> failure() {
             return failure;
@@ -98,8 +107,9 @@ public final class ReplayBlockers {
         @Override
         public synchronized void close() {
             closed.cancel();
-            if (overridden) {
-                restoreSettings();
+            if (overridden && !restoreSettings()) {
+                LOG.warn(
+                        "could not undo the temporary settings of the promotion; check max_standby_streaming_delay and max_standby_archive_delay in postgresql.auto.conf");
             }
         }
 

@@ -114,15 +114,23 @@ public final class WalFetcher {
             if (!pointed.succeeded()) {
                 return pointed.describe();
             }
-            if (local.end().after(status.get().replayed())) {
-                blockers.unblock(cancellation);
-            }
-            if (!await(target, cancellation).equals(Optional.of(local))
-                    || cancellation.cancelled()) {
+            Optional<WalPosition> reached =
+                    local.end().after(status.get().replayed())
+                            ? awaitUnblocked(target, cancellation)
+                            : await(target, cancellation);
+            if (!reached.equals(Optional.of(local)) || cancellation.cancelled()) {
                 return "streaming the missing WAL";
             }
         }
         return copy(source, local, target, cancellation);
+    }
+
+    /** A WAL receiver starts only after all local WAL is replayed, and any record can conflict. */
+    private Optional<WalPosition> awaitUnblocked(WalPosition target, Cancellation cancellation) {
+        try (ReplayBlockers.Watch watch = blockers.watch(Duration.ZERO)) {
+            watch.awaitNoConflict(cancellation);
+            return await(target, cancellation);
+        }
     }
 
     private ActionResult streamFrom(Member source, Cancellation cancellation) {

@@ -116,8 +116,8 @@ public final class Rewinder {
             }
             Optional<String> unreadable = probe.unreadableFile(readiness.login());
             if (unreadable.isPresent()) {
-                return failure(
-                        leader,
+                // After a failure the data may be removed, and a base backup needs that file too.
+                return postponed(
                         "%s; on %s, move that file out of the data directory, or let PostgreSQL read it"
                                 .formatted(unreadable.get(), leader.name()));
             }
@@ -151,7 +151,7 @@ public final class Rewinder {
                             "pg_rewind could not connect to %s; retrying: %s"
                                     .formatted(leader.name(), error(result)))
                     : failure(leader, error(result) + damage());
-        } catch (HalfRewound.Unmarked e) {
+        } catch (HalfRewound.Unmarked | UserFiles.ProtectedDirectory e) {
             log.error("{}", e.getMessage());
             return new ActionResult.NotYet(e.getMessage());
         } catch (SQLException e) {

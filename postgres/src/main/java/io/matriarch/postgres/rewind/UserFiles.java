@@ -33,6 +33,13 @@ final class UserFiles implements AutoCloseable {
     /** Enough for a certificate, a configuration file or a script. */
     private static final long MAX_COPY_BYTES = 1 << 20;
 
+    /** Neither pg_rewind nor a reinitialization could replace the files in it. */
+    static final class ProtectedDirectory extends IOException {
+        ProtectedDirectory(String message) {
+            super(message);
+        }
+    }
+
     private final ServerFiles files;
     private final Path data;
     private final Optional<Path> log;
@@ -70,7 +77,7 @@ final class UserFiles implements AutoCloseable {
         List<UserFile> all = UserFile.walk(data, UserFile.roots(data), Integer.MAX_VALUE);
         Optional<String> obstacle = UserFile.protectedDirectory(data, all);
         if (obstacle.isPresent()) {
-            throw new IOException(obstacle.get());
+            throw new ProtectedDirectory(obstacle.get());
         }
         for (UserFile file : all) {
             if (file.attributes().isSymbolicLink() || file.isProtected()) {

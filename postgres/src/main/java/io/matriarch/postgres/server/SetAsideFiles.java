@@ -4,8 +4,10 @@ import io.matriarch.postgres.os.NativeText;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +37,15 @@ public final class SetAsideFiles {
         }
         files.createDirectory(kept);
         Files.setPosixFilePermissions(kept, PosixFilePermissions.fromString("rwx------"));
-        Files.move(file, kept.resolve(name.replace("%", "%25").replace("/", "%2F")));
+        Path moved = kept.resolve(name.replace("%", "%25").replace("/", "%2F"));
+        UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
+        Files.move(file, moved);
+        if (!Files.isSymbolicLink(moved) && !Files.getOwner(moved).equals(owner)) {
+            // It was copied to another file system. PostgreSQL refuses a key of its own that others
+            // can read.
+            String mode = Files.isExecutable(moved) ? "rwx------" : "rw-------";
+            Files.setPosixFilePermissions(moved, PosixFilePermissions.fromString(mode));
+        }
     }
 
     /** Puts each file back, in place of the source's copy. A failure is only logged. */

@@ -102,7 +102,7 @@ class RewindObstaclesTest {
     void anUnreadableFileOnTheSource() throws Exception {
         Path file = Files.writeString(source.data().resolve("log/rotated.gz"), "old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        failsHarmlessly("could not open file", "rotated.gz");
+        endsHarmlessly(ActionResult.NotYet.class, "could not open file", "rotated.gz");
         assertThat(obstacles(source)).contains("Permission denied", "chown -R postgres " + file);
         eventually().until(() -> diagnose(source).evidence(Fault.Kind.REWIND_OBSTACLE).isPresent());
         UnfinishedCopyTest.own(file);
@@ -118,7 +118,7 @@ class RewindObstaclesTest {
         }
         UnfinishedCopyTest.own(socket);
         if (PostgresFeature.REWIND_READS_EMPTY_FILES.isIn(source.major())) {
-            failsHarmlessly(".s.PGSQL.5432");
+            endsHarmlessly(ActionResult.NotYet.class, ".s.PGSQL.5432");
             assertThat(obstacles(source)).contains("unix_socket_directories");
             Files.delete(socket);
         }
@@ -134,9 +134,9 @@ class RewindObstaclesTest {
         Path link = Files.createSymbolicLink(target.data().resolve("dumps"), directory);
         String reported = obstacles(target);
 
-        failsHarmlessly("chown -R postgres " + directory);
+        endsHarmlessly(ActionResult.NotYet.class, "chown -R postgres " + directory);
         UnfinishedCopyTest.own(directory);
-        failsHarmlessly("lost+found");
+        endsHarmlessly(ActionResult.NotYet.class, "lost+found");
         UnfinishedCopyTest.own(lost);
         Files.delete(link);
 
@@ -152,13 +152,13 @@ class RewindObstaclesTest {
     @Test
     void parametersAndMissingWal() throws Exception {
         setFullPageWrites("off");
-        failsHarmlessly("full_page_writes", "must be enabled");
+        endsHarmlessly(ActionResult.Failed.class, "full_page_writes", "must be enabled");
         String reported = obstacles(source);
         setFullPageWrites("on");
 
         Path segment = target.data().resolve("pg_wal/000000010000000000000002");
         Files.move(segment, base.resolve("segment"));
-        failsHarmlessly(segment.getFileName().toString());
+        endsHarmlessly(ActionResult.Failed.class, segment.getFileName().toString());
         Files.move(base.resolve("segment"), segment);
 
         target.parameters.put("wal_log_hints", "off");
@@ -219,9 +219,9 @@ class RewindObstaclesTest {
         return result.get(Standbys.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private void failsHarmlessly(String... error) {
+    private void endsHarmlessly(Class<? extends ActionResult> kind, String... error) {
         ActionResult result = target.run(new PostgresAction.Rewind(source.member(Role.PRIMARY)));
-        assertThat(result).isInstanceOf(ActionResult.Failed.class);
+        assertThat(result).isInstanceOf(kind);
         assertThat(result.toString()).contains(error);
         assertThat(target.home.resolve("data.rewinding")).doesNotExist();
     }

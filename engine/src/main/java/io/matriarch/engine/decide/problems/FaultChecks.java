@@ -144,7 +144,7 @@ final class FaultChecks {
         return withFix(
                 Finding.of(
                         ProblemCode.REPLAY_BLOCKED,
-                        "a session on %s blocks WAL replay, so that member serves old data, and its promotion would wait"
+                        "a session on %s blocks WAL replay, so that member serves old data"
                                 .formatted(name)),
                 fault,
                 "wait for that transaction, or terminate its session; to make PostgreSQL cancel such queries by itself, set max_standby_streaming_delay to a short time such as 30s (-1 means no limit)");
