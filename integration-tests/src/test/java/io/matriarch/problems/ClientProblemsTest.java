@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,6 +110,31 @@ class ClientProblemsTest {
         }
         System.out.println(text);
         return text.toString().replaceAll("\\s+", " ");
+    }
+
+    @Test
+    void aReaderDoesNotKeepTheOnlyStandbyFromConnectingInStrictMode() throws Exception {
+        Node primary = cluster.start(LabPlan.three().withMembers(2).timed(30, 2, 10));
+        Node standby = cluster.others(primary).get(0);
+        primary.execute("create table report (i int)");
+        standby.execute("alter system set max_standby_streaming_delay = -1");
+        standby.execute("select pg_reload_conf()");
+        operator.configure(
+                primary, "{\"synchronous_mode\": true, \"synchronous_mode_strict\": true}");
+        cluster.awaitSynchronous(primary, List.of(standby));
+        cluster.awaitReplication(primary, List.of(standby));
+        try (Connection reader = standby.connect();
+                Statement statement = reader.createStatement();
+                Connection idle = standby.connect()) {
+            statement.execute("begin; select * from report");
+            primary.execute("truncate report");
+
+            assertThat(primary.request("POST", "/restart", "{}").statusCode()).isEqualTo(200);
+            primary.execute("insert into report values (1)");
+
+            assertThat(reader.isValid(30)).isFalse();
+            assertThat(idle.isValid(30)).isTrue();
+        }
     }
 
     @Test

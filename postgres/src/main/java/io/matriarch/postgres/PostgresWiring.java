@@ -352,7 +352,7 @@ final class PostgresWiring {
                         files.reserve(),
                         memberFiles.unfinished().external(),
                         reconnector,
-                        new StandbyRepair(installation),
+                        new StandbyRepair(installation, blockers),
                         slots);
         Applier applier = new Applier(duties.list(), lanes.applying(), actionRuns);
         faults =

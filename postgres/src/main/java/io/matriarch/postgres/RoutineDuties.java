@@ -103,6 +103,10 @@ record RoutineDuties(
                 reconnector.receiver().filter(ServerProcess::alive),
                 heartbeat.activity().filter(it -> it.walReceiver() != 0).isPresent(),
                 status().filter(PostgresStatus::replayPaused).isPresent());
+        if (cycle.view().isPresent()) {
+            status().ifPresent(
+                            it -> repair.unblockCommits(cycle.settings(), cycle.view().get(), it));
+        }
     }
 
     private void maintainSlots(Duty.Cycle cycle) throws SQLException {

@@ -1,5 +1,8 @@
 package io.matriarch.engine.replication;
 
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.replication.ReplayConflict.Kind;
 import io.matriarch.engine.replication.ReplayConflict.Session;
 import io.matriarch.engine.replication.ReplayConflict.SessionId;
@@ -97,6 +100,28 @@ public final class BlockedReplay {
                         .map(Signal::session)
                         .filter(it -> now - firstSignals.get(it) >= EXIT_LIMIT.toNanos())
                         .findFirst());
+    }
+
+    /**
+     * Whether all commits wait until this standby connects to the primary. It does that only after
+     * it has replayed its WAL, so its readers must then give way as in a promotion.
+     */
+    public static boolean holdsUpCommits(Settings settings, ClusterView view, String standby) {
+        List<Member> eligible =
+                view.members().values().stream()
+                        .filter(
+                                it ->
+                                        !view.isLeader(it.name())
+                                                && !it.tags().nosync()
+                                                && !it.tags().nostream())
+                        .toList();
+        return settings.synchronousMode() != Settings.SynchronousMode.OFF
+                && settings.synchronous().strict()
+                && !settings.pause()
+                && view.leaderMember().filter(it -> it.isRunning() && it.isPrimary()).isPresent()
+                && eligible.stream().anyMatch(it -> it.name().equals(standby))
+                && eligible.stream()
+                        .noneMatch(it -> it.replicationState().equals(Optional.of("streaming")));
     }
 
     private List<Signal> nextSuspects(long now, List<Session> suspects) {

@@ -152,7 +152,7 @@ public final class ReplayBlockers {
                         session ->
                                 warnOnce(
                                         message.formatted(session)
-                                                + " WAL replay during the promotion"));
+                                                + " WAL replay while the cluster could not commit"));
             }
             decision.unresponsive().ifPresent(this::fail);
         }
@@ -192,7 +192,7 @@ public final class ReplayBlockers {
                     warnOnce(
                             "terminated process "
                                     + pid
-                                    + ", because it may have blocked logins and WAL replay during the promotion");
+                                    + ", because it may have blocked logins and WAL replay while the cluster could not commit");
                 }
             }
             String message =

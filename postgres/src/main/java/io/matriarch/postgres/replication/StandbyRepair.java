@@ -1,8 +1,12 @@
 package io.matriarch.postgres.replication;
 
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.replication.BlockedReplay;
 import io.matriarch.engine.replication.StalledStandby;
 import io.matriarch.postgres.conf.StandbyMinimums;
+import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.Sockets;
 import io.matriarch.postgres.server.Installation;
@@ -25,10 +29,12 @@ public final class StandbyRepair {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyRepair.class);
 
     private final Supplier<Installation> installation;
+    private final ReplayBlockers blockers;
     private StalledStandby decision = StalledStandby.INITIAL;
 
-    public StandbyRepair(Supplier<Installation> installation) {
+    public StandbyRepair(Supplier<Installation> installation, ReplayBlockers blockers) {
         this.installation = installation;
+        this.blockers = blockers;
     }
 
     /**
@@ -69,6 +75,15 @@ public final class StandbyRepair {
                             .map(each -> each.getKey() + " = " + each.getValue())
                             .collect(Collectors.joining(", ")));
             query("SELECT pg_catalog.pg_wal_replay_resume()");
+        }
+    }
+
+    /** Ends the sessions that block replay, if {@link BlockedReplay#holdsUpCommits}. */
+    public void unblockCommits(Settings settings, ClusterView view, PostgresStatus status) {
+        if (!status.streaming()
+                && status.received().after(status.replayed())
+                && BlockedReplay.holdsUpCommits(settings, view, installation.get().memberName())) {
+            blockers.unblock(new Cancellation());
         }
     }
 

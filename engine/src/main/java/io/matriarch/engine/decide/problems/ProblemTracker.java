@@ -81,6 +81,16 @@ public final class ProblemTracker {
         if (findings.stream().anyMatch(finding -> finding.code() == ProblemCode.NO_PRIMARY)) {
             findings.removeIf(finding -> finding.code() == ProblemCode.NOT_STREAMING);
         }
+        // A standby starts no WAL receiver while its replay is blocked.
+        List<Optional<String>> blocked =
+                findings.stream()
+                        .filter(finding -> finding.code() == ProblemCode.REPLAY_BLOCKED)
+                        .map(Finding::member)
+                        .toList();
+        findings.removeIf(
+                finding ->
+                        finding.code() == ProblemCode.NOT_STREAMING
+                                && blocked.contains(finding.member()));
         List<Optional<String>> explained =
                 findings.stream().filter(ProblemTracker::isCause).map(Finding::member).toList();
         findings.removeIf(

@@ -788,6 +788,18 @@ class ProblemChecksTest {
     }
 
     @Test
+    void blockedReplayReplacesTheAdviceForAStandbyThatDoesNotStream() {
+        Incident standby = onReplica().where(Situations::disconnected);
+        assertThat(standby.after(Duration.ofMinutes(1)))
+                .extracting(Problem::code)
+                .contains("not_streaming");
+        assertThat(standby.fault(Fault.Kind.REPLAY_CONFLICT).after(Duration.ofMinutes(1)))
+                .extracting(Problem::code)
+                .contains("replay_blocked")
+                .doesNotContain("not_streaming");
+    }
+
+    @Test
     void eachCodeHasARowAndAnEntryInTheManual() throws IOException {
         List<String> codes = Arrays.stream(ProblemCode.values()).map(ProblemCode::key).toList();
         assertThat(
