@@ -136,7 +136,7 @@ class RewindObstaclesTest {
 
         endsHarmlessly(ActionResult.NotYet.class, "chown -R postgres " + directory);
         UnfinishedCopyTest.own(directory);
-        endsHarmlessly(ActionResult.NotYet.class, "lost+found");
+        endsHarmlessly(ActionResult.Failed.class, "lost+found");
         UnfinishedCopyTest.own(lost);
         Files.delete(link);
 
