@@ -62,7 +62,10 @@ final class SecondSite {
         if (ended || !well) {
             return;
         }
-        if (stage == Stage.HERE && server.isStreaming()) {
+        // demote-cluster refuses a cluster whose leader is still a standby leader.
+        if (stage == Stage.HERE
+                && server.isStreaming()
+                && !isStandbyLeader(leader.get().server())) {
             world.trace("##", "operator: demote this site");
             stage = Stage.LEAVING;
             faults.configure(faults.timing().with(SECTION));
@@ -119,6 +122,11 @@ final class SecondSite {
         world.after(TICK, this::tick);
     }
 
+    private static boolean isStandbyLeader(Server leader) {
+        return leader.phase() == Server.Phase.STANDBY
+                && leader.upstream().filter(Upstream::isOtherSite).isPresent();
+    }
+
     private Optional<Node> leader() {
         return cluster.store().holder().flatMap(cluster::find);
     }
@@ -166,8 +174,7 @@ final class SecondSite {
         Optional<Server> leading = leader().map(Node::server);
         return cluster.nodes().stream().noneMatch(node -> node.server().takesWrites())
                 && server.phase() == Server.Phase.STANDBY
-                && leading.filter(l -> l.phase() == Server.Phase.STANDBY)
-                        .filter(l -> l.upstream().filter(Upstream::isOtherSite).isPresent())
+                && leading.filter(SecondSite::isStandbyLeader)
                         .filter(l -> l.position() <= server.position())
                         .isPresent();
     }

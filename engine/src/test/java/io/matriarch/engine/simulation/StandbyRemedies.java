@@ -63,17 +63,27 @@ record StandbyRemedies(Cluster cluster) {
                                                 command.startsWith(
                                                         "matriarchctl reinit sim " + node.name()))
                                 .findFirst();
-        if (!world.runUntil(() -> reinit.get().isPresent(), DIAGNOSIS)) {
+        if (!world.runUntil(() -> reinit.get().isPresent(), DIAGNOSIS)
+                && !hasIdenticalTimeline(node)) {
             violated(node, "has no remedy in " + member.problems());
             return;
         }
-        String command = reinit.get().orElseThrow();
+        String command = reinit.get().orElse("matriarchctl reinit --from-leader");
         world.trace("##", "the operator runs: " + command);
         Faults.reinitialize(node, command.endsWith("--from-leader"));
         if (!world.runUntil(node.server()::isStreaming, REINITIALIZATION)) {
             violated(node, "does not stream after its remedy");
         }
         world.runFor(STEADY);
+    }
+
+    /** No member can detect this divergence, so the remedy comes from the manual. */
+    private boolean hasIdenticalTimeline(Node node) {
+        return cluster.servingPrimary()
+                .filter(
+                        primary ->
+                                primary.server().timeline().isMistakenFor(node.server().timeline()))
+                .isPresent();
     }
 
     private void violated(Node node, String what) {
