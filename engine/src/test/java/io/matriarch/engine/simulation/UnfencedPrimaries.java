@@ -98,7 +98,11 @@ final class UnfencedPrimaries implements Observer {
                 resumed.remove(node);
             }
             if (!server.isAlive()) {
-                reasons.remove(node);
+                // A member that assumes that its lease is valid restarts its primary after a crash.
+                if (reasons.get(node) != Assumption.UNDETECTABLE_LEASE_END
+                        || leases.deceivedUntil(node) <= cluster.world().nanos()) {
+                    reasons.remove(node);
+                }
             } else if (server.isOrWasPrimary() || server.isBeingPromoted()) {
                 if (!node.guardian().isArmed() && wasLastToldToPause(node)) {
                     reasons.put(node, Assumption.MAINTENANCE_MODE);
