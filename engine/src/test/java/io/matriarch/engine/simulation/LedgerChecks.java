@@ -151,7 +151,7 @@ final class LedgerChecks implements Observer, World.Watcher {
                             loss ->
                                     last
                                             || !exemptions.isPromised(batch)
-                                            || exemptions.splitBrainOf(loss).isEmpty()
+                                            || !isDeposedOrHung(loss)
                                             || exemptions.of(loss).isPresent())
                     .ifPresent(
                             loss -> {
@@ -162,6 +162,11 @@ final class LedgerChecks implements Observer, World.Watcher {
         used.forEach(verdicts::assumed);
         consumer.judge(primary, !used.isEmpty());
         snapshots.judged(wal);
+    }
+
+    /** A deposed primary that hangs has written nothing beside its successor. */
+    private boolean isDeposedOrHung(Loss loss) {
+        return exemptions.splitBrainOf(loss).isPresent() || !loss.primary().server().takesWrites();
     }
 
     private void report(Loss loss) {
