@@ -127,7 +127,7 @@ class HostDefectMonitorTest {
         // Some builds of PostgreSQL have no ICU.
         boolean versions =
                 PostgresFeature.DATABASE_COLLATION_VERSION.isIn(node.major())
-                        && node.sql("SELECT 'i' IN (SELECT collprovider FROM pg_collation)")
+                        && node.sql("SELECT 'de-x-icu' IN (SELECT collname FROM pg_collation)")
                                 .equals("t");
         node.sql(
                 "CREATE DATABASE sorted TEMPLATE template0"
