@@ -241,10 +241,20 @@ final class ConsulDcs implements Dcs {
         Membership me = member();
         return answered(
                 () -> {
-                    me.record().touch(entry, deadline);
+                    me.record().touch(entry, renewedAsLeader(), deadline);
                     me.service().keep(entry, me.session().sessionTtl(), deadline);
                     return Outcome.done();
                 });
+    }
+
+    /**
+     * The leader's session, if it outlasts the next touch. Renewing it between the regular renewals
+     * would only make a failover wait longer for its expiry.
+     */
+    private Optional<String> renewedAsLeader() {
+        return member().leader().holds()
+                ? member().session().lasting(settings.loopWait().plus(settings.retryTimeout()))
+                : Optional.empty();
     }
 
     @Override

@@ -78,6 +78,11 @@ final class LeaderRecord {
         this.ticker = ticker;
     }
 
+    /** Whether this process has acquired the leader key, and does not know of its loss. */
+    boolean holds() {
+        return held.isPresent();
+    }
+
     /** Takes the record if it is free or carries my name, and proves it. */
     Outcome<Lease> claim(String what, LeaderUpdate update, Deadline deadline) {
         Claim claim = new Claim(what, deadline);

@@ -27,17 +27,22 @@ final class MemberRecord {
         this.memory = memory;
     }
 
-    /** Keeps the session alive, and writes the record unless the store holds it, bound to it. */
-    void touch(MemberEntry me, Deadline deadline) {
+    /**
+     * Keeps the session alive, and writes the record unless the store holds it, bound to it.
+     *
+     * @param renewed the session, if this call need not renew it
+     */
+    void touch(MemberEntry me, Optional<String> renewed, Deadline deadline) {
         if (!me.name().equals(name)) {
             throw new IllegalArgumentException("not the member " + name + ": " + me.name());
         }
         Doubt doubt = new Doubt();
-        doubt.over(() -> bind(me.value().text(), doubt, deadline));
+        doubt.over(() -> bind(me.value().text(), renewed, doubt, deadline));
     }
 
-    private Outcome<Outcome.Done> bind(String text, Doubt doubt, Deadline deadline) {
-        String id = session.alive(deadline);
+    private Outcome<Outcome.Done> bind(
+            String text, Optional<String> renewed, Doubt doubt, Deadline deadline) {
+        String id = renewed.orElseGet(() -> session.alive(deadline));
         Optional<Stored> seen = memory.last(key);
         while (true) {
             Optional<Txn.Refused> refused = put(text, id, seen, deadline);

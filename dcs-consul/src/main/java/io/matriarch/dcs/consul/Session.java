@@ -121,6 +121,17 @@ final class Session {
         created.updateAndGet(known -> known.filter(session -> !session.id().equals(id)));
     }
 
+    /** The session, if it is valid for more than this time without another renewal. */
+    Optional<String> lasting(Duration time) {
+        return created.get()
+                .filter(session -> session.wanted().equals(wanted))
+                .filter(
+                        session ->
+                                ticker.nanos() - session.renewedAt().get()
+                                        < session.life().minus(time).toNanos())
+                .map(Created::id);
+    }
+
     /** Renews the session, or creates one if there is none or the ttl was changed; gives its id. */
     String alive(Deadline deadline) {
         Optional<Created> known = created.get().filter(session -> session.wanted().equals(wanted));

@@ -18,6 +18,7 @@ import io.matriarch.spi.StoreReport;
 import io.matriarch.spi.Ticker;
 import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,24 @@ class ConsulWireTest {
     private static void peerWrites(String key, String text, String session) {
         String done = consul.api("PUT", "/v1/kv/service/batman/" + key + session, text);
         assertThat(done.strip()).isEqualTo("true");
+    }
+
+    @Test
+    void aTouchRenewsTheSessionOnlyIfTheMemberIsNotTheLeader() throws IOException {
+        try (RecordingWay way = new RecordingWay(consul.host(0));
+                Dcs leader =
+                        Opened.member(Map.of("host", way.host()), "c", Duration.ofMinutes(5))) {
+            Lease lease = acquired(leader);
+            int before = way.queries("/v1/session/renew").size();
+
+            leader.touch(Opening.replica("c", "{}"), Opening.within(5));
+            assertThat(value("members/c")).isEqualTo("{}");
+            assertThat(way.queries("/v1/session/renew")).hasSize(before);
+
+            leader.release(lease, Optional.empty(), Opening.within(5));
+            leader.touch(Opening.replica("c", "{}"), Opening.within(5));
+            assertThat(way.queries("/v1/session/renew")).hasSize(before + 1);
+        }
     }
 
     /** Else the health of the agent's node, which flaps, would end the session, too. */

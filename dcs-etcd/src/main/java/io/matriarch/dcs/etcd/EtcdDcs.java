@@ -215,10 +215,20 @@ final class EtcdDcs implements Dcs {
     public Outcome<Outcome.Done> touch(MemberEntry me, Deadline deadline) {
         return answered(
                 () -> {
-                    member().record().touch(me, deadline);
+                    member().record().touch(me, renewedAsLeader(), deadline);
                     warmUpOnce(deadline);
                     return Outcome.done();
                 });
+    }
+
+    /**
+     * The leader's lease, if it outlasts the next touch. Renewing it between the regular renewals
+     * would only make a failover wait longer for its expiry.
+     */
+    private Optional<Long> renewedAsLeader() {
+        return member().leader().holds()
+                ? member().session().lasting(settings.loopWait().plus(settings.retryTimeout()))
+                : Optional.empty();
     }
 
     private void warmUpOnce(Deadline deadline) {

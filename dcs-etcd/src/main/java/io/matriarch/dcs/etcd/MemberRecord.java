@@ -24,16 +24,19 @@ final class MemberRecord {
         this.memory = memory;
     }
 
-    /** Writes the record unless the store holds it, bound to a lease that is alive. */
-    void touch(MemberEntry me, Deadline deadline) {
+    /**
+     * Writes the record unless the store holds it, bound to a lease that is alive.
+     *
+     * @param renewed the lease, if this call need not renew it
+     */
+    void touch(MemberEntry me, Optional<Long> renewed, Deadline deadline) {
         if (!me.name().equals(name)) {
             throw new IllegalArgumentException("not the member " + name + ": " + me.name());
         }
         String text = me.value().text();
         // A write shows by itself whether the lease still exists.
         long lease =
-                session.justRenewed()
-                        .filter(id -> !isStored(text, id))
+                renewed.or(() -> session.justRenewed().filter(id -> !isStored(text, id)))
                         .orElseGet(() -> session.refresh(deadline).id());
         while (!isStored(text, lease)) {
             try {

@@ -137,12 +137,14 @@ final class Session {
 
     /** The lease, if at most 2% of its time has passed since it was granted or renewed. */
     Optional<Long> justRenewed() {
+        return lasting(effectiveTtl().multipliedBy(49).dividedBy(50));
+    }
+
+    /** The lease, if it is valid for more than this time without another renewal. */
+    Optional<Long> lasting(Duration time) {
         return granted.get()
                 .filter(lease -> lease.wanted() == wanted && lease.term() >= seenTerm.get())
-                .filter(
-                        lease ->
-                                ticker.nanos() - lease.provenAt().get()
-                                        < TimeUnit.SECONDS.toNanos(lease.seconds()) / 50)
+                .filter(lease -> lease.endsAt() - ticker.nanos() > time.toNanos())
                 .map(Granted::id);
     }
 

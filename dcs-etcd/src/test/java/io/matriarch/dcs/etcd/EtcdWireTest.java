@@ -82,6 +82,23 @@ class EtcdWireTest {
     }
 
     @Test
+    void aTouchRenewsTheLeaseOnlyIfTheMemberIsNotTheLeader() {
+        try (Dcs leader = Opened.patientMember(Map.of("hosts", etcd.hosts()), "c")) {
+            Lease lease = acquired(leader);
+            int before = etcd.requests(0, "LeaseKeepAlive");
+
+            leader.touch(Opening.replica("c", "{}"), Opening.within(5));
+            leader.touch(Opening.replica("c", "{}"), Opening.within(5));
+            assertThat(value("members/c")).isEqualTo("{}\n");
+            assertThat(etcd.requests(0, "LeaseKeepAlive")).isEqualTo(before);
+
+            leader.release(lease, Optional.empty(), Opening.within(5));
+            leader.touch(Opening.replica("c", "{}"), Opening.within(5));
+            assertThat(etcd.requests(0, "LeaseKeepAlive")).isEqualTo(before + 1);
+        }
+    }
+
+    @Test
     void theRecordsOfAMemberAreOfOneSession() {
         acquired(a);
         a.touch(Opening.replica("a", "{\"role\":\"primary\"}"), Opening.within(5));
