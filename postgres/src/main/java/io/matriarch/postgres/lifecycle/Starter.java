@@ -179,7 +179,7 @@ public final class Starter {
      * A whole other server in this directory is not touched.
      */
     private Optional<String> removeOrphans() {
-        long end = System.nanoTime() + ORPHANS.toNanos();
+        long start = System.nanoTime();
         Cancellation wait = new Cancellation();
         while (true) {
             List<ServerProcess> found = tracker.processes().inDirectory();
@@ -198,13 +198,13 @@ public final class Starter {
                 log.warn("killing orphaned PostgreSQL process {}", process.pid());
                 process.kill();
             }
-            if (System.nanoTime() > end) {
+            if (System.nanoTime() - start > ORPHANS.toNanos()) {
                 return Optional.of(
                         "orphaned PostgreSQL processes are still running after SIGKILL, for example"
                                 + " PID "
                                 + found.get(0).pid());
             }
-            wait.tick();
+            wait.urgentTick(start);
         }
     }
 

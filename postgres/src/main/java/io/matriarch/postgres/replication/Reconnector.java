@@ -45,7 +45,11 @@ public final class Reconnector {
     private static final Pattern STREAMING = title("walreceiver +streaming");
     private static final Pattern STARTUP = title("startup");
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+    /** A primary that has crashed can be back within 0.3 s, and its commits wait for a standby. */
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+
+    /** The pauses grow to this within a second. */
+    private static final Duration USUAL_PAUSE = Duration.ofMillis(250);
 
     /** In a switchover, the upstream is not expected back. */
     private static final Duration SWITCHOVER_PAUSE = Duration.ofMillis(750);
@@ -70,6 +74,7 @@ public final class Reconnector {
     private Optional<ClusterView> view = Optional.empty();
     private Optional<ServerProcess> receiver = Optional.empty();
     private OptionalLong waitingSince = OptionalLong.empty();
+    private long lostAt;
     private boolean upstreamRan;
     private long receiverSince;
 
@@ -157,13 +162,13 @@ public final class Reconnector {
             waitingSince = OptionalLong.empty();
         }
         attemptNanos = waitingSince.isPresent() ? connected : 0;
-        if (connected >= FIRST_PAUSE.toNanos() && !told) {
+        if (connected >= USUAL_PAUSE.toNanos() && !told) {
             told = true;
             streams.run();
         }
         // Its end is told. Where nobody can, a look costs one small read.
         if (connected < LAST_PAUSE.toNanos() || !hearOfItsEnd(receiver.get())) {
-            lookAgainAfter(FIRST_PAUSE.toNanos());
+            lookAgainAfter(shortPause(connected));
         }
     }
 
@@ -210,6 +215,7 @@ public final class Reconnector {
             waitingSince = OptionalLong.of(now);
         }
         if (lost) {
+            lostAt = now;
             // The server has just tried by itself; and in a switchover there is enough to do.
             boolean switchover =
                     view.flatMap(ClusterView::failover).filter(it -> !it.isScheduled()).isPresent();
@@ -221,11 +227,16 @@ public final class Reconnector {
             attemptNanos = 0;
             return;
         }
-        long pause = Math.max(FIRST_PAUSE.toNanos(), (now - waitingSince.getAsLong()) / PART);
+        long waited = now - waitingSince.getAsLong();
+        long pause = Math.max(shortPause(now - lostAt), waited / PART);
         if (pause <= LAST_PAUSE.toNanos()) {
             installation.get().commands().signal("HUP", startup.get());
             lookAgainAfter(pause);
         }
+    }
+
+    private static long shortPause(long waited) {
+        return Math.max(FIRST_PAUSE.toNanos(), Math.min(waited / 4, USUAL_PAUSE.toNanos()));
     }
 
     private void lookAgainAfter(long nanos) {
