@@ -92,6 +92,6 @@ public final class Cluster {
                 history,
                 new ClusterStatus(Lsn.ZERO, positions, retained),
                 Map.of(),
-                Snapshot.empty(0));
+                Snapshot.empty(System.nanoTime()));
     }
 }

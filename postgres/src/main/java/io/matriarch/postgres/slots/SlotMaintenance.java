@@ -34,6 +34,15 @@ public final class SlotMaintenance {
                     "cannot give each member its own replication slot",
                     "each member now has its own replication slot");
 
+    /** What a plan depends on, apart from the time and the server's slots. */
+    private record Inputs(
+            Settings settings,
+            ClusterView view,
+            int primaryTimeline,
+            boolean useSlots,
+            Optional<ServerProcess> server,
+            List<String> slotList) {}
+
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
     private final LifecycleView lifecycle;
@@ -44,6 +53,12 @@ public final class SlotMaintenance {
     private SlotPlan.Memory memory = SlotPlan.Memory.INITIAL;
     private Optional<Connection> connection = Optional.empty();
     private Optional<ServerProcess> server = Optional.empty();
+
+    /**
+     * Those of the last run, if it found nothing to do on a primary. Its HA loop has up to four
+     * cycles a second, and one query of the slots for each read of the DCS is enough.
+     */
+    private Optional<Inputs> settled = Optional.empty();
 
     public SlotMaintenance(
             Supplier<Installation> installation,
@@ -64,8 +79,20 @@ public final class SlotMaintenance {
 
     /** See {@link SlotFacts} for the timeline. */
     public void run(Settings settings, ClusterView view, int primaryTimeline) throws SQLException {
-        warnOfSharedNames(view);
         Optional<ServerProcess> running = tracker.postmaster();
+        Inputs inputs =
+                new Inputs(
+                        settings,
+                        view,
+                        primaryTimeline,
+                        installation.get().config().useSlots(),
+                        running,
+                        overrides.failoverSlots().list().orElse(List.of()));
+        if (settled.filter(inputs::equals).isPresent()) {
+            return;
+        }
+        settled = Optional.empty();
+        warnOfSharedNames(view);
         if (!running.equals(server)) {
             close();
             server = running;
@@ -81,12 +108,12 @@ public final class SlotMaintenance {
                             installation.get().memberName(),
                             lifecycle.role(),
                             primaryTimeline,
-                            installation.get().config().useSlots(),
+                            inputs.useSlots(),
                             settings,
                             view,
                             executor.busySlots(),
                             SlotQuery.list(sql),
-                            overrides.failoverSlots().list().orElse(List.of()),
+                            inputs.slotList(),
                             executor.takeBroken(),
                             executor.takeReplaceable());
             SlotPlan plan = SlotPlanner.plan(memory, facts);
@@ -94,6 +121,9 @@ public final class SlotMaintenance {
             memory = plan.memory();
             fetcher.run(plan.copies(), facts, server);
             new StandbySlotList(installation, tracker, overrides).createMissing(sql);
+            if (primaryTimeline > 0 && plan.actions().isEmpty() && facts.busy().isEmpty()) {
+                settled = Optional.of(inputs);
+            }
             if (Sql.usesWalSender(sql)) {
                 close();
             }
