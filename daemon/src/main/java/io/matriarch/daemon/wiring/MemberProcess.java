@@ -274,12 +274,15 @@ public final class MemberProcess {
                         new UpgradeConnections(member, store, () -> client),
                         decision);
         RestoreService restore = restoreService(postgres, member, store, decision);
+        ElectionConnections election =
+                new ElectionConnections(to -> peers.ask(to, ElectionConnections.TIMEOUT));
         decision.watchedBy(
                 () -> {
                     MemberReport report = member.report();
                     metrics.see(report);
                     upgrade.observe(report);
                     restore.observe(report);
+                    election.observe(report.view(), report.name(), decision.wall());
                     running.ifPresent(r -> r.rest().observe(report));
                 });
         relay.bind(member);
