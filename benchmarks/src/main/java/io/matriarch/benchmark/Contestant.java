@@ -275,7 +275,7 @@ final class Contestant {
     }
 
     private String candidateBeside(String leader) throws LabException, InterruptedException {
-        Optional<String> awaited = synchronousStandby();
+        Optional<String> awaited = lab.picture().synchronousStandby();
         if (awaited.isPresent()) {
             return awaited.get();
         }
@@ -294,20 +294,13 @@ final class Contestant {
     private String awaitedStandby() throws LabException, InterruptedException {
         long since = System.nanoTime();
         while (System.nanoTime() - since < PATIENCE.toNanos()) {
-            Optional<String> standby = synchronousStandby();
+            Optional<String> standby = lab.picture().synchronousStandby();
             if (standby.isPresent()) {
                 return standby.get();
             }
             pause(LOOK);
         }
         throw late("waiting for a synchronous standby", PATIENCE);
-    }
-
-    private Optional<String> synchronousStandby() throws LabException, InterruptedException {
-        return lab.picture().rows().stream()
-                .filter(row -> row.role().equals("sync_standby"))
-                .map(ClusterPicture.Row::name)
-                .findFirst();
     }
 
     /** All processes of its PostgreSQL. */

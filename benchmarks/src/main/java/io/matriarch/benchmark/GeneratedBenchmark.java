@@ -4,6 +4,7 @@ import io.matriarch.benchmark.GeneratedResults.IdleMember;
 import io.matriarch.benchmark.GeneratedResults.Outage;
 import io.matriarch.benchmark.GeneratedResults.Subject;
 import io.matriarch.benchmark.costs.HostUse;
+import io.matriarch.benchmark.measuring.ClusterOption;
 import io.matriarch.benchmark.measuring.Environment;
 import io.matriarch.benchmark.measuring.Health;
 import io.matriarch.lab.Ending;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -55,6 +57,8 @@ final class GeneratedBenchmark implements Callable<Integer> {
         DAEMON_STOPPED,
         NODE_LOST
     }
+
+    @Mixin private ClusterOption kind = new ClusterOption();
 
     @Option(
             names = "--measure",
@@ -102,7 +106,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
 
     private final Ending ending = new Ending();
     private final Map<Subject, Contestant> clusters = new EnumMap<>(Subject.class);
-    private final Map<Subject, String> dcsLeaders = new EnumMap<>(Subject.class);
+    private final Map<Subject, Optional<String>> dcsLeaders = new EnumMap<>(Subject.class);
     private final List<IdleMember> idle = new ArrayList<>();
     private final List<Outage> outages = new ArrayList<>();
 
@@ -157,16 +161,26 @@ final class GeneratedBenchmark implements Callable<Integer> {
             if (ending.isTold()) {
                 throw new LabException("interrupted while preparing the clusters");
             }
-            Lab lab = Lab.prepareWithTls(product, home);
+            Lab lab = kind.prepare(product, home);
             Duration loopWait = Duration.ofSeconds(lab.plan().loopWait());
             clusters.put(
-                    subject, new Contestant(product, lab, ending, new Random(), loopWait, true));
+                    subject,
+                    new Contestant(
+                            product, lab, ending, new Random(), loopWait, kind.isGenerated()));
         }
         long since = System.nanoTime();
         clusters.get(subject).start();
         long took = Duration.ofNanos(System.nanoTime() - since).toSeconds();
-        dcsLeaders.put(subject, clusters.get(subject).lab().awaitDcsLeader(DCS_TIMEOUT));
+        dcsLeaders.put(subject, awaitDcsLeader(subject));
         System.err.println(subject.title() + ": started in " + took + " s");
+    }
+
+    /** The member on whose host the leader of the DCS runs; empty for a separate etcd. */
+    private Optional<String> awaitDcsLeader(Subject subject)
+            throws LabException, InterruptedException {
+        return kind.isGenerated()
+                ? Optional.of(clusters.get(subject).lab().awaitDcsLeader(DCS_TIMEOUT))
+                : Optional.empty();
     }
 
     private void measure() throws LabException, InterruptedException {
@@ -194,14 +208,14 @@ final class GeneratedBenchmark implements Callable<Integer> {
         }
         for (Subject subject : clusters.keySet()) {
             Lab lab = clusters.get(subject).lab();
-            String dcsLeader = lab.awaitDcsLeader(DCS_TIMEOUT);
+            Optional<String> dcsLeader = awaitDcsLeader(subject);
             dcsLeaders.put(subject, dcsLeader);
             for (LabMember member : lab.members()) {
                 idle.add(
                         new IdleMember(
                                 subject,
                                 member.name().equals(primaries.get(subject)),
-                                dcsLeader.equals(member.name()),
+                                dcsLeader.equals(Optional.of(member.name())),
                                 after.get(member).since(before.get(member))));
             }
         }
@@ -237,11 +251,12 @@ final class GeneratedBenchmark implements Callable<Integer> {
         for (int number = 1; number <= rounds; number++) {
             for (Subject subject : order) {
                 Contestant cluster = clusters.get(subject);
-                String dcsLeader = dcsLeaders.get(subject);
+                Optional<String> dcsLeader = dcsLeaders.get(subject);
                 Round round = cluster.round(fault, Optional.empty());
                 // A voter that is still starting would slow the next cluster's round down.
-                dcsLeaders.put(subject, cluster.lab().awaitDcsLeader(DCS_TIMEOUT));
-                Outage outage = new Outage(subject, dcsLeader.equals(round.primary()), round);
+                dcsLeaders.put(subject, awaitDcsLeader(subject));
+                Outage outage =
+                        new Outage(subject, dcsLeader.equals(Optional.of(round.primary())), round);
                 outages.add(outage);
                 System.err.printf(
                         Locale.ROOT,
@@ -261,7 +276,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
 
     private GeneratedResults results() {
         int lease = clusters.get(Subject.MATRIARCH).lab().plan().ttl();
-        return new GeneratedResults(Duration.ofSeconds(lease), idle, outages);
+        return new GeneratedResults(Duration.ofSeconds(lease), kind.isGenerated(), idle, outages);
     }
 
     private void pause(int time) throws LabException, InterruptedException {

@@ -14,9 +14,12 @@ import java.util.function.ToDoubleFunction;
  * The figures of {@link GeneratedBenchmark}, and their targets.
  *
  * @param lease of the Matriarch cluster
+ * @param embeddedRaft whether the daemons of that cluster are also its DCS
  */
-record GeneratedResults(Duration lease, List<IdleMember> idle, List<Outage> outages) {
+record GeneratedResults(
+        Duration lease, boolean embeddedRaft, List<IdleMember> idle, List<Outage> outages) {
     private static final double CPU_OF_BASELINE = 1.0 / 3;
+    private static final double CPU_OF_BASELINE_ON_ETCD = 0.5;
     private static final double CPU_OF_PATRONI = 1.5;
     private static final Duration BEYOND_LEASE = Duration.ofSeconds(1);
 
@@ -49,8 +52,12 @@ record GeneratedResults(Duration lease, List<IdleMember> idle, List<Outage> outa
 
     List<Mark> marks() {
         List<Mark> marks = new ArrayList<>();
-        addCpuMark(marks, Subject.BASELINE, CPU_OF_BASELINE);
-        addCpuMark(marks, Subject.PATRONI, CPU_OF_PATRONI);
+        if (embeddedRaft) {
+            addCpuMark(marks, Subject.BASELINE, CPU_OF_BASELINE);
+            addCpuMark(marks, Subject.PATRONI, CPU_OF_PATRONI);
+        } else {
+            addCpuMark(marks, Subject.BASELINE, CPU_OF_BASELINE_ON_ETCD);
+        }
         List<Outage> lost = outages(Subject.MATRIARCH, Fault.NODE_LOST);
         if (!lost.isEmpty()) {
             double longest = millis(lost).max();

@@ -20,7 +20,7 @@ class GeneratedResultsTest {
     private final List<IdleMember> idle = new ArrayList<>();
     private final List<Outage> outages = new ArrayList<>();
     private final GeneratedResults results =
-            new GeneratedResults(Duration.ofSeconds(10), idle, outages);
+            new GeneratedResults(Duration.ofSeconds(10), true, idle, outages);
 
     /** The first member is the leader, and the second is the DCS leader. */
     private void idleCpu(Subject subject, double... seconds) {

@@ -61,8 +61,10 @@ final class FreshCluster {
 
     private final Lab lab;
     private final Trigger trigger;
+    private final boolean synchronous;
 
-    FreshCluster(Lab lab, Trigger trigger) {
+    FreshCluster(Lab lab, Trigger trigger, boolean synchronous) {
+        this.synchronous = synchronous;
         this.lab = lab;
         this.trigger = trigger;
     }
@@ -83,6 +85,12 @@ final class FreshCluster {
         }
         // A switchover request is refused for a candidate whose member key is not up to date.
         lab.awaitWhole(PATIENCE);
+        if (synchronous) {
+            lab.await(
+                    "waiting for a synchronous standby",
+                    PATIENCE,
+                    it -> it.synchronousStandby().isPresent());
+        }
         if (trigger == Trigger.BARE_SCRIPT) {
             stopDaemons();
         }
@@ -125,13 +133,19 @@ final class FreshCluster {
     }
 
     private void begin(LabMember primary) throws LabException, InterruptedException, SQLException {
-        LabMember standby =
-                lab.members().stream().filter(it -> !it.equals(primary)).findFirst().orElseThrow();
+        LabMember standby = candidate(primary);
         switch (trigger) {
             case REQUEST -> lab.rest().switchover(primary, primary.name(), standby.name());
             case SIGTERM -> lab.daemon(primary.name()).destroy();
             case BARE_SCRIPT -> runScript(primary, standby);
         }
+    }
+
+    /** The server is asked, because the bare script has no daemons. */
+    private LabMember candidate(LabMember primary) throws LabException, SQLException {
+        String query =
+                "SELECT application_name FROM pg_stat_replication ORDER BY sync_state = 'sync' DESC, 1";
+        return lab.member(firstValue(primary, query));
     }
 
     private void runScript(LabMember primary, LabMember standby) throws LabException, SQLException {
@@ -147,13 +161,14 @@ final class FreshCluster {
                         "sh",
                         lab.directory().resolve(primary.name()).toString(),
                         lab.directory().resolve(standby.name()).toString(),
-                        startupProcess(standby)),
+                        firstValue(
+                                standby,
+                                "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'")),
                 "script.log");
     }
 
-    private String startupProcess(LabMember standby) throws SQLException {
-        String query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'";
-        try (Connection connection = connect(standby);
+    private String firstValue(LabMember member, String query) throws SQLException {
+        try (Connection connection = connect(member);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             row.next();

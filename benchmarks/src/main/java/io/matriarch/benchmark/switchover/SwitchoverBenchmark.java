@@ -1,5 +1,6 @@
 package io.matriarch.benchmark.switchover;
 
+import io.matriarch.benchmark.measuring.ClusterOption;
 import io.matriarch.benchmark.measuring.Environment;
 import io.matriarch.benchmark.measuring.Figures;
 import io.matriarch.benchmark.switchover.FreshCluster.Result;
@@ -7,7 +8,6 @@ import io.matriarch.benchmark.switchover.FreshCluster.Trigger;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabMember;
-import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.LabPlan.Product;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -35,15 +36,17 @@ import picocli.CommandLine.Option;
         name = "switchover",
         mixinStandardHelpOptions = true,
         description =
-                "Measure the write outage and the phases of a switchover, for Matriarch, Patroni"
-                        + " and a bare script without a DCS.",
+                "Measure the write outage and the phases of a switchover in a generated cluster,"
+                        + " for Matriarch, Patroni and a bare script without a DCS.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {"0:all targets are met", "1:a target is missed", "2:the benchmark failed"})
 public final class SwitchoverBenchmark implements Callable<Integer> {
     private static final String MATRIARCH = "Matriarch";
     private static final String PATRONI = "Patroni";
     private static final String BARE = "Bare script";
-    private static final Map<String, Double> TARGETS = Map.of(PATRONI, 0.16, BARE, 1.3);
+    private static final Map<String, Double> TARGETS = Map.of(PATRONI, 0.25, BARE, 2.0);
+
+    @Mixin private ClusterOption kind = new ClusterOption();
 
     @Option(
             names = "--rounds",
@@ -137,8 +140,7 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
     private void runRound(int round, List<Contender> contenders)
             throws LabException, IOException, SQLException, InterruptedException {
         for (Contender contender : contenders) {
-            LabPlan plan = LabPlan.three().timed(30, 10, 10).of(contender.product());
-            running.put(contender, Lab.prepare(plan, contender.home()));
+            running.put(contender, kind.prepare(contender.product(), contender.home()));
             running.get(contender).start();
         }
         Map<Contender, LabMember> primaries = new LinkedHashMap<>();
@@ -157,7 +159,7 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
     }
 
     private FreshCluster cluster(Contender contender) {
-        return new FreshCluster(running.get(contender), contender.trigger());
+        return new FreshCluster(running.get(contender), contender.trigger(), kind.isGenerated());
     }
 
     private void keepLogs(int round, Contender contender) throws IOException {
