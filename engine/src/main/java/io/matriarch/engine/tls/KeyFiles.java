@@ -10,12 +10,21 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import javax.crypto.spec.PBEParameterSpec;
 
 /**
  * Loads certificate and key files into in-memory key stores. Every failure is an {@link
  * IllegalArgumentException} whose message names the file.
  */
 final class KeyFiles {
+    private static final String CIPHER = "PBEWithHmacSHA256AndAES_256";
+
+    /**
+     * A key store encrypts its keys. These stores have no password and are never saved, so the
+     * default of 10,000 iterations would only cost CPU.
+     */
+    private static final PBEParameterSpec ONE_ITERATION = new PBEParameterSpec(new byte[8], 1);
+
     private KeyFiles() {}
 
     /**
@@ -29,9 +38,12 @@ final class KeyFiles {
         List<X509Certificate> chain = read(certFile, Pem::certificates);
         try {
             KeyStore store = empty();
-            store.setKeyEntry("key", key, new char[0], chain.toArray(X509Certificate[]::new));
+            store.setEntry(
+                    "key",
+                    new KeyStore.PrivateKeyEntry(key, chain.toArray(X509Certificate[]::new)),
+                    new KeyStore.PasswordProtection(new char[0], CIPHER, ONE_ITERATION));
             return store;
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "the private key in "
                             + keyFile
@@ -57,7 +69,7 @@ final class KeyFiles {
     }
 
     private static KeyStore empty() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         return store;
     }

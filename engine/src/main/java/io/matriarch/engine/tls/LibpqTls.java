@@ -18,7 +18,9 @@ import javax.net.ssl.SSLSocketFactory;
 public final class LibpqTls {
     private record Cached(List<Object> contents, SSLSocketFactory factory) {}
 
-    /** A key store derives two keys from a password, which costs more CPU than the login itself. */
+    /**
+     * An encrypted key is derived from its password, which costs more CPU than the login itself.
+     */
     private static final Map<List<Object>, Cached> CACHE = new ConcurrentHashMap<>();
 
     private LibpqTls() {}
