@@ -2,6 +2,8 @@ package io.matriarch.cli.generate;
 
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.config.value.HostPort;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,7 +11,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.bouncycastle.util.IPAddress;
 
 /**
  * A member or a witness of a generated cluster.
@@ -27,6 +28,8 @@ public record ClusterNode(
         Map<String, Object> settings) {
     private static final Pattern ARGUMENT = Pattern.compile("([^=@]+)=([^=@]+)(?:@([^=@]+))?");
     private static final String LABEL_END = "([a-z0-9-]{0,61}[a-z0-9])?";
+    private static final String OCTET = "(25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
+    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern HOST_NAME =
             Pattern.compile("([a-z0-9]" + LABEL_END + "\\.){0,20}[a-z]" + LABEL_END);
 
@@ -81,24 +84,34 @@ public record ClusterNode(
     public static String checkedHost(String text) {
         String host = text.toLowerCase(Locale.ROOT).replaceFirst("^\\[(.*)]$", "$1");
         boolean valid =
-                IPAddress.isValid(host)
-                        ? !host.matches("[0.:]+")
-                        : HOST_NAME.matcher(host).matches();
+                isIpAddress(host) ? !host.matches("[0.:]+") : HOST_NAME.matcher(host).matches();
         if (!valid) {
             throw new CtlError(
                     "Invalid host \"%s\"; use an IP address or a host name that other hosts can connect to, without a port or an underscore"
                             .formatted(text));
         }
         // Java reads 011 as a decimal number, and PostgreSQL as an octal one.
-        if (IPAddress.isValidIPv4(host) && host.matches("(.*\\.)?0\\d.*")) {
+        if (IPV4.matcher(host).matches() && host.matches("(.*\\.)?0\\d.*")) {
             throw new CtlError(
                     "Invalid host \"%s\"; write the address without leading zeros".formatted(text));
         }
         return host;
     }
 
+    /** Whether this is an IPv4 address, or an IPv6 address without brackets and without a zone. */
+    static boolean isIpAddress(String host) {
+        if (!host.matches("[\\p{XDigit}:]*:(\\p{XDigit}*|" + IPV4.pattern() + ")")) {
+            return IPV4.matcher(host).matches();
+        }
+        try {
+            return new URI("//[" + host + "]").getHost() != null;
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
     boolean hasIpAddress() {
-        return IPAddress.isValid(host);
+        return isIpAddress(host);
     }
 
     String address(int port) {
