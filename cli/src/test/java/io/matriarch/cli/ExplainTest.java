@@ -164,6 +164,24 @@ class ExplainTest {
                 .contains("writes were unavailable for 0.3 to 12.3 s");
     }
 
+    @Test
+    void theHistoryKeepsTheFieldsOfALaterRelease() {
+        String earlier = "{\"at\": \"2026-11-23T04:00:00+02:00\", \"to\": \"replica\"}";
+        String later = "{\"at\": \"2026-11-23T03:00:00+00:00\", \"to\": \"primary\", \"new\": [1]}";
+        ctl.answers(
+                "GET /explain?history=true",
+                200,
+                "{\"changes\": [" + later + ", " + earlier + "]}");
+
+        assertThat(ctl.run("", "explain", "--history", "--format", "json").out())
+                .isEqualTo(
+                        "{\"changes\": [%s]}\n"
+                                .formatted(
+                                        String.join(
+                                                ", ", earlier, earlier, earlier, later, later,
+                                                later)));
+    }
+
     /** An older daemon or one of the peer would take the usual path for the real request. */
     @Test
     void aDryRunIsNeverSentWhereItCouldBeTakenForTheRealThing() {

@@ -37,10 +37,9 @@ public record MemberInsight(CtlSession session, Console console) {
                 .orElseThrow(MemberInsight::unanswered);
     }
 
-    /** Empty if the member sends none. The reason is printed. */
-    public Optional<JournalDocument> journal(Member member) {
-        return request(member, "/explain?history=true", Optional.empty(), JournalDocument.class)
-                .map(response -> response.require(JournalDocument.class));
+    /** The response with a {@link JournalDocument}. If there is none, the reason is printed. */
+    public Optional<RestResponse> journal(Member member) {
+        return request(member, "/explain?history=true", Optional.empty(), JournalDocument.class);
     }
 
     /**

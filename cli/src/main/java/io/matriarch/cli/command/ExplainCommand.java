@@ -158,18 +158,22 @@ final class ExplainCommand extends CtlCommand {
 
     /** What each member wrote down, in the order of their clocks. */
     private Verdict history(MemberInsight insight, ClusterView view, Optional<String> member) {
-        List<RoleChange> changes = new ArrayList<>();
+        List<RestResponse> journals = new ArrayList<>();
         Verdict verdict = Verdict.DONE;
         for (Member one : view.members().values()) {
             if (member.map(one.name()::equals).orElse(true)) {
-                Optional<JournalDocument> journal = insight.journal(one);
-                journal.ifPresent(it -> changes.addAll(it.changes()));
+                Optional<RestResponse> journal = insight.journal(one);
+                journal.ifPresent(journals::add);
                 verdict = journal.isPresent() ? verdict : Verdict.UNKNOWN;
             }
         }
-        changes.sort(Comparator.comparing(RoleChange::at));
+        List<RoleChange> changes =
+                journals.stream()
+                        .flatMap(it -> it.require(JournalDocument.class).changes().stream())
+                        .sorted(Comparator.comparing(RoleChange::at))
+                        .toList();
         List<String> text = new HistoryText(surroundings().clock()).lines(changes);
-        printer("changes", WHAT_BECAME).print(new JournalDocument(changes), text);
+        printer("changes", WHAT_BECAME).printMerged(journals, "at", text);
         return verdict;
     }
 }

@@ -7,7 +7,11 @@ import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.api.DocumentCodec;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.codec.Json;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,24 @@ public record DocumentPrinter(Console console, Format format, String rows, List<
     /** Also prints the fields that a later release has added. */
     public void printUnchanged(RestResponse response, List<String> text) {
         print(response.json(), text);
+    }
+
+    /** Prints one document with the unchanged rows of all responses, ordered by a time field. */
+    public void printMerged(List<RestResponse> responses, String timeField, List<String> text) {
+        List<Map<String, Object>> merged =
+                responses.stream()
+                        .flatMap(response -> new Fields(response.json()).children(rows).stream())
+                        .sorted(Comparator.comparing(row -> time(row, timeField)))
+                        .map(Fields::values)
+                        .toList();
+        print(Map.of(rows, merged), text);
+    }
+
+    private static Instant time(Fields row, String field) {
+        return row.text(field)
+                .flatMap(IsoTime::parse)
+                .map(OffsetDateTime::toInstant)
+                .orElse(Instant.EPOCH);
     }
 
     private void print(Map<String, Object> json, List<String> text) {
