@@ -75,6 +75,9 @@ final class CtlRun implements AutoCloseable {
 
     final List<Runnable> naps = new ArrayList<>();
 
+    /** How long each nap would have taken. */
+    final List<Duration> waits = new ArrayList<>();
+
     /** Whether the program that reads the tool's output has ended. */
     boolean unread;
 
@@ -205,8 +208,7 @@ final class CtlRun implements AutoCloseable {
                         new PrintStream(err, true, StandardCharsets.UTF_8),
                         terminal);
         Surroundings surroundings =
-                new Surroundings(
-                        name, console, environment, NOON, new InMemory(), duration -> nap());
+                new Surroundings(name, console, environment, NOON, new InMemory(), this::nap);
         int code = Ctl.run(surroundings, arguments);
         return new Result(
                 code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
@@ -224,7 +226,8 @@ final class CtlRun implements AutoCloseable {
         };
     }
 
-    private void nap() throws InterruptedException {
+    private void nap(Duration duration) throws InterruptedException {
+        waits.add(duration);
         if (naps.isEmpty()) {
             throw new InterruptedException("nothing more happens in this test");
         }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -305,13 +306,17 @@ class EditConfigTest {
     @Test
     void membersThatDoNotFollowAreNamed() {
         ctl.calledAs("matriarchctl").answers("PATCH /config", 200, "{}");
-        for (int look = 0; look < 11; look++) {
+        for (int look = 0; look < 20; look++) {
             ctl.naps.add(() -> {});
         }
         CtlRun.Result result = ctl.run("", "pause", "--wait");
         assertThat(result.out())
                 .endsWith("pg1, pg2, pg3 members didn't recognized pause state after 10 seconds\n");
         assertThat(result.code()).isEqualTo(4);
+        assertThat(ctl.waits)
+                .map(Duration::toMillis)
+                .startsWith(50L, 100L, 200L, 400L, 800L, 1000L);
+        assertThat(ctl.waits.stream().reduce(Duration::plus)).contains(Duration.ofSeconds(11));
     }
 
     @Test

@@ -23,6 +23,9 @@ import java.util.Optional;
 public final class PauseFlow {
     private static final Duration LOOK = Duration.ofSeconds(1);
 
+    /** Matriarch's members follow at once. The wait doubles up to {@link #LOOK}, for Patroni's. */
+    private static final Duration FIRST_WAIT = Duration.ofMillis(50);
+
     private final Console console;
     private final Surroundings.Nap nap;
     private final CtlSession session;
@@ -99,9 +102,12 @@ public final class PauseFlow {
     private Verdict await(Duration limit, List<String> all) throws InterruptedException {
         console.line("'" + word() + "' request sent, waiting until it is recognized by all nodes");
         List<String> missing = missing(all);
-        long looks = limit.dividedBy(LOOK);
-        for (long look = 0; look < looks && !missing.isEmpty(); look++) {
-            nap.take(LOOK);
+        Duration waited = Duration.ZERO;
+        while (!missing.isEmpty() && waited.compareTo(limit) < 0) {
+            Duration wait =
+                    Collections.min(List.of(waited.plus(FIRST_WAIT), LOOK, limit.minus(waited)));
+            nap.take(wait);
+            waited = waited.plus(wait);
             missing = missing(missing);
         }
         if (missing.isEmpty()) {
