@@ -1,5 +1,6 @@
 package io.matriarch.packages;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,8 +28,10 @@ final class PemKeyStore extends KeyStoreSpi {
     public void engineLoad(InputStream pem, char[] password) throws CertificateException {
         certificates.clear();
         if (pem != null) {
+            // Java passes an unbuffered stream, and its parser reads one byte at a time.
+            InputStream buffered = new BufferedInputStream(pem);
             for (Certificate ca :
-                    CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+                    CertificateFactory.getInstance("X.509").generateCertificates(buffered)) {
                 certificates.put("system-" + certificates.size(), ca);
             }
         }
