@@ -1,10 +1,12 @@
 package io.matriarch.cli;
 
+import io.matriarch.cli.client.CtlLogging;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.engine.api.DocumentCodec;
 import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.CtlConfig;
+import io.matriarch.engine.config.DnsCache;
 import io.matriarch.engine.tls.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
 import javax.net.ServerSocketFactory;
 
 /**
- * The training run for the CDS archive of matriarchctl. It lists a made-up cluster over HTTP and
+ * The training run for the CDS archive of matriarchctl. It shows a made-up cluster over HTTP and
  * over HTTPS, from a stub on the loopback interface. It reads no configuration of the operator.
  */
 final class Warmup {
@@ -59,6 +61,8 @@ final class Warmup {
 
     /** Exits with 0 if all commands have succeeded. */
     public static void main(String[] arguments) throws IOException {
+        DnsCache.configure();
+        CtlLogging.set(Map.of());
         Path directory = Files.createTempDirectory("matriarchctl-");
         int code;
         try {
@@ -74,17 +78,17 @@ final class Warmup {
     }
 
     private int train() throws IOException {
-        int code = list("http", ServerSocketFactory.getDefault());
+        int code = show("http", ServerSocketFactory.getDefault());
         String output = "--output=" + directory.resolve("cluster");
         code |= run("generate", "cluster", output, "--bin-dir=/unused", "training", "one=" + HOST);
         Optional<String> none = Optional.empty();
         CtlConfig keys =
                 new CtlConfig(
                         false, Optional.of(ca), Optional.of(certificate), none, none, none, none);
-        return code | list("https", TlsContexts.client(keys, false).getServerSocketFactory());
+        return code | show("https", TlsContexts.client(keys, false).getServerSocketFactory());
     }
 
-    private int list(String scheme, ServerSocketFactory sockets) throws IOException {
+    private int show(String scheme, ServerSocketFactory sockets) throws IOException {
         try (ServerSocket stub = sockets.createServerSocket(0, 2, InetAddress.getByName(HOST))) {
             Thread thread = new Thread(() -> serve(stub), "stub");
             thread.setDaemon(true);
@@ -95,7 +99,11 @@ final class Warmup {
                             Json.compact(ca), Json.compact(certificate), scheme, HOST, port);
             Path file = Files.writeString(directory.resolve("matriarchctl.yml"), config);
             // On a busy machine, the first attempt can time out while it loads the classes.
-            return run("-c", file.toString(), "list") == 0 ? 0 : run("-c", file.toString(), "list");
+            run("-c", file.toString(), "list");
+            return Stream.of("list", "show-config", "history", "topology")
+                    .mapToInt(command -> run("-c", file.toString(), command))
+                    .max()
+                    .orElseThrow();
         }
     }
 

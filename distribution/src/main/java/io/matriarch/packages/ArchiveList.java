@@ -29,7 +29,7 @@ import org.objectweb.asm.Opcodes;
  */
 final class ArchiveList {
     private static final String DAEMON_JARS = "matriarch-{spi,engine,postgres,daemon}-*.jar";
-    private static final String CTL_JARS = "matriarch-{spi,cli}-*.jar";
+    private static final String CTL_JARS = "matriarch-{spi,engine,cli}-*.jar";
 
     /**
      * The lines that are left out:
@@ -60,6 +60,9 @@ final class ArchiveList {
                             + "|engine/(config|decide/problems|procedure|restore|upgrade)"
                             + "|postgres/(bootstrap|clone|diagnostics|procedure|restore"
                             + "|rewind|upgrade))/");
+
+    /** The packages of the engine that only a daemon runs. */
+    private static final Pattern HA_LOOP = Pattern.compile("io/matriarch/engine/(decide|shell)/");
 
     /** Java 25 can resolve constants and link lambdas when it creates the archive. */
     private static final boolean RESOLVES_CONSTANTS = Runtime.version().feature() >= 25;
@@ -95,7 +98,7 @@ final class ArchiveList {
         try (DirectoryStream<Path> jars =
                 Files.newDirectoryStream(lib, daemon ? DAEMON_JARS : CTL_JARS)) {
             for (Path jar : jars) {
-                lines.addAll(ofJar(jar));
+                lines.addAll(ofJar(jar, daemon ? NOT_URGENT : HA_LOOP));
             }
         }
         if (!daemon || !RESOLVES_CONSTANTS) {
@@ -113,14 +116,14 @@ final class ArchiveList {
                 lines.stream().sorted(Comparator.comparing(line -> line.startsWith("@"))).toList());
     }
 
-    private static List<String> ofJar(Path jar) throws IOException {
+    private static List<String> ofJar(Path jar, Pattern skipped) throws IOException {
         List<String> lines = new ArrayList<>();
         try (JarFile file = new JarFile(jar.toFile())) {
             for (JarEntry entry : Collections.list(file.entries())) {
                 String name = entry.getName();
                 if (name.endsWith(".class")
                         && !name.contains("-")
-                        && !NOT_URGENT.matcher(name).lookingAt()) {
+                        && !skipped.matcher(name).lookingAt()) {
                     try (InputStream in = file.getInputStream(entry)) {
                         ClassReader reader = new ClassReader(in);
                         lines.addAll(ofClass(reader));

@@ -68,6 +68,10 @@ class GeneratedClusterTest {
             run("matriarchctl apply demo --force");
             awaitCertificate(ports);
             String postmaster = run("head -n 1 data/postmaster.pid");
+            assertThat(run("MATRIARCH_JAVA_OPTS=-Xlog:class+load matriarchctl apply demo").lines())
+                    .anyMatch(line -> line.startsWith("Nothing to do"))
+                    .anyMatch(line -> line.contains(".NettyClientHandler source: shared"))
+                    .noneMatch(line -> line.contains("] org.bouncycastle."));
 
             run(
                     "sed -i 's/ password: /&new/' demo/cluster.yml; matriarchctl apply demo --force --renew-certificates");

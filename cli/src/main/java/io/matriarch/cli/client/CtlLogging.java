@@ -20,7 +20,8 @@ public final class CtlLogging {
 
     private CtlLogging() {}
 
-    static void set(Map<String, String> environment) {
+    /** Replaces the configuration of the log. */
+    public static void set(Map<String, String> environment) {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
             return;
         }
