@@ -1,5 +1,6 @@
 package io.matriarch.benchmark;
 
+import io.matriarch.benchmark.commands.CommandsBenchmark;
 import io.matriarch.benchmark.costs.CatalogBenchmark;
 import io.matriarch.benchmark.costs.Costs;
 import io.matriarch.benchmark.load.Managed;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         subcommands = {
             CatalogBenchmark.class,
+            CommandsBenchmark.class,
             Costs.class,
             GeneratedBenchmark.class,
             Managed.class,
