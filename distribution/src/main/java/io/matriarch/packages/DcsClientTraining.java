@@ -1,6 +1,5 @@
 package io.matriarch.packages;
 
-import io.matriarch.cli.client.ConfiguredSessions;
 import io.matriarch.daemon.wiring.StartFailure;
 import io.matriarch.daemon.wiring.TrainingRun;
 import io.matriarch.engine.plugin.DcsProviders;
@@ -36,7 +35,8 @@ final class DcsClientTraining {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** A field, because Java unloads the classes of a loader that is no longer reachable. */
-    private static final DcsProviders PROVIDERS = DcsProviders.find(ConfiguredSessions.home());
+    private static final DcsProviders PROVIDERS =
+            DcsProviders.find(Optional.of(Path.of(System.getProperty("matriarch.home"))));
 
     private DcsClientTraining() {}
 
