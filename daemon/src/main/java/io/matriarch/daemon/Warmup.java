@@ -14,8 +14,8 @@ final class Warmup {
     /**
      * Exits with 0 if the run succeeded.
      *
-     * @param arguments {@code member} for the daemon's base archive; {@code daemon} or {@code ctl}
-     *     for that program's second archive; {@code raft} for that of a daemon on embedded Raft
+     * @param arguments {@code member} for the daemon's base archive; {@code daemon} for its second
+     *     archive; {@code raft} for that of a daemon on embedded Raft
      */
     public static void main(String[] arguments) {
         Logs.neverWait();
@@ -30,10 +30,8 @@ final class Warmup {
                                 providers.loadAhead();
                                 TrainingRun.member(providers);
                             } else {
-                                if (arguments[0].equals("daemon")) {
-                                    // Other backends would be resident in every daemon.
-                                    providers.keepOnly("etcd3");
-                                }
+                                // Other backends would be resident in every daemon.
+                                providers.keepOnly("etcd3");
                                 providers.loadAhead();
                                 TrainingRun.etcdClient(providers);
                             }
