@@ -81,7 +81,8 @@ class TlsTest {
             RestClient strict = operatorClient(ctl(false, false, false));
             assertThatThrownBy(() -> strict.get(url, "/primary", BUDGET))
                     .isInstanceOf(NoResponseException.class)
-                    .hasMessageStartingWith("https://127.0.0.1:" + api.port());
+                    .hasMessageStartingWith("https://127.0.0.1:" + api.port())
+                    .hasMessageEndingWith("not issued by a trusted CA; check ctl.cacert");
             assertThat(
                             operatorClient(ctl(true, false, false))
                                     .get(url, "/primary", BUDGET)

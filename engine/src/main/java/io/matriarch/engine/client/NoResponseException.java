@@ -6,10 +6,12 @@ import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 
 /** A request got no response. The message names the address and the reason. */
@@ -36,6 +38,10 @@ public final class NoResponseException extends Exception {
         if (cause instanceof UnknownHostException
                 || cause.getCause() instanceof UnresolvedAddressException) {
             return "could not resolve the host name";
+        }
+        if (Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+                .anyMatch(CertPathBuilderException.class::isInstance)) {
+            return "its certificate was not issued by a trusted CA; check ctl.cacert";
         }
         return cause instanceof ConnectException
                 ? "connection refused"
