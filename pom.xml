@@ -15,6 +15,7 @@
     <module>spi</module>
     <module>conformance-tests</module>
     <module>conformance-tests/peer-keys</module>
+    <module>dcs-library</module>
     <module>dcs-common</module>
     <module>dcs-etcd</module>
     <module>dcs-raft</module>
@@ -90,6 +91,7 @@
         <scope>import</scope>
       </dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-library</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-containers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-peer-keys</artifactId><version>${project.version}</version></dependency>
@@ -193,6 +195,36 @@
             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
           </configuration>
           <executions><execution><id>for-authors</id><goals><goal>jar</goal></goals></execution></executions>
+        </plugin>
+        <!-- For modules that plug-ins compile against: the API in the module's baseline/ may be extended, but not changed. -->
+        <plugin>
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>0.27.0</version>
+          <executions>
+            <execution>
+              <id>baseline</id>
+              <phase>verify</phase>
+              <goals><goal>cmp</goal></goals>
+              <configuration>
+                <oldVersion><file><path>${project.basedir}/baseline/${project.artifactId}-1.jar</path></file></oldVersion>
+                <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
+                <parameter>
+                  <onlyModified>true</onlyModified>
+                  <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                  <!-- A method that a plug-in would have to add is one of these. -->
+                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                  <overrideCompatibilityChangeParameters>
+                    <overrideCompatibilityChangeParameter>
+                      <compatibilityChange>METHOD_NEW_DEFAULT</compatibilityChange>
+                      <binaryCompatible>true</binaryCompatible>
+                      <sourceCompatible>true</sourceCompatible>
+                    </overrideCompatibilityChangeParameter>
+                  </overrideCompatibilityChangeParameters>
+                </parameter>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

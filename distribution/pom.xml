@@ -62,6 +62,7 @@
     </dependency>
     <!-- For authors of plug-ins, in repo/ and not on the class path. -->
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId></dependency>
+    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-library</artifactId><scope>provided</scope></dependency>
     <dependency>
       <groupId>io.matriarch</groupId>
       <artifactId>matriarch-conformance-tests</artifactId>
@@ -137,7 +138,7 @@
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeArtifactIds>matriarch-spi,matriarch-conformance-tests,matriarch-conformance-containers,matriarch-bom,matriarch-parent</includeArtifactIds>
+              <includeArtifactIds>matriarch-spi,matriarch-dcs-library,matriarch-conformance-tests,matriarch-conformance-containers,matriarch-bom,matriarch-parent</includeArtifactIds>
               <useRepositoryLayout>true</useRepositoryLayout>
               <copyPom>true</copyPom>
               <outputDirectory>${home}/repo</outputDirectory>
@@ -168,6 +169,11 @@
                 <resource>
                   <directory>../spi/target</directory>
                   <targetPath>repo/io/matriarch/matriarch-spi/${project.version}</targetPath>
+                  <includes><include>*-${project.version}-sources.jar</include><include>*-${project.version}-javadoc.jar</include></includes>
+                </resource>
+                <resource>
+                  <directory>../dcs-library/target</directory>
+                  <targetPath>repo/io/matriarch/matriarch-dcs-library/${project.version}</targetPath>
                   <includes><include>*-${project.version}-sources.jar</include><include>*-${project.version}-javadoc.jar</include></includes>
                 </resource>
                 <resource>

@@ -19,6 +19,7 @@
         <scope>import</scope>
       </dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-library</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-containers</artifactId><version>${project.version}</version></dependency>
     </dependencies>

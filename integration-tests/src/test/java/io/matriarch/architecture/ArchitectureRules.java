@@ -64,6 +64,16 @@ final class ArchitectureRules {
                         .because("a plug-in must never meet a library version that we chose"));
         arrow("backend", "spi").because("what backends share knows no store");
         arrow("dcs", "spi", "backend").because("a backend that needs more shows a hole in the SPI");
+        rules.put(
+                "the plug-in library sees spi, the JDK and slf4j only",
+                classes()
+                        .that()
+                        .resideInAPackage(under("dcs.library"))
+                        .should()
+                        .onlyDependOnClassesThat()
+                        .resideInAnyPackage(
+                                under("dcs.library"), under("spi"), "java..", "org.slf4j..")
+                        .because("a plug-in bundles this one jar"));
         arrow("conformance", "spi").because("the kit judges every backend and knows none");
         arrow("peer", "conformance", "spi")
                 .because("the bytes of the peer are the same for every backend");
@@ -170,7 +180,8 @@ final class ArchitectureRules {
                 "leases know no wall clock",
                 noClasses()
                         .that()
-                        .resideInAnyPackage(under("dcs.raft"), under("backend"))
+                        .resideInAnyPackage(
+                                under("dcs.raft"), under("dcs.library"), under("backend"))
                         .should()
                         .accessTargetWhere(readsTheWallClock())
                         .because("a member whose clock is set must end no lease"));

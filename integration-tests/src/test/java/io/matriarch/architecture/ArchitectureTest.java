@@ -30,6 +30,7 @@ class ArchitectureTest {
                     "conformance",
                     "peer",
                     "backend",
+                    "dcs.library",
                     "dcs.etcd",
                     "dcs.kubernetes",
                     "dcs.consul",
@@ -59,6 +60,9 @@ class ArchitectureTest {
                             Set.of("spi.UsesALibrary", "spi.KnowsTheEngine")),
                     Map.entry("backend -> spi", Set.of("backend.KnowsABackend")),
                     Map.entry("dcs -> spi, backend", Set.of("dcs.etcd.KnowsTheEngine")),
+                    Map.entry(
+                            "the plug-in library sees spi, the JDK and slf4j only",
+                            Set.of("dcs.library.ExpiresByWallClock")),
                     Map.entry("conformance -> spi", Set.of("conformance.KnowsABackend")),
                     Map.entry("peer -> conformance, spi", Set.of("peer.KnowsABackend")),
                     Map.entry("engine -> spi", Set.of("engine.port.KnowsPostgres")),
@@ -86,7 +90,9 @@ class ArchitectureTest {
                     Map.entry(
                             "time is handed in",
                             Set.of("engine.codec.LooksAtTheClock", "engine.shell.Sleeps")),
-                    Map.entry("leases know no wall clock", Set.of("dcs.raft.ReadsTheWallClock")),
+                    Map.entry(
+                            "leases know no wall clock",
+                            Set.of("dcs.raft.ReadsTheWallClock", "dcs.library.ExpiresByWallClock")),
                     Map.entry("the shell starts no thread", Set.of("engine.shell.Sleeps")),
                     Map.entry(
                             "only the core changes its memory", Set.of("engine.shell.HoldsPolicy")),
