@@ -41,10 +41,10 @@ class EveryRuleTest {
     }
 
     @Test
-    void eachRuleHasADefectThatAppliesToTheSqlSample() throws IOException {
+    void eachRuleHasADefectInTheSqlSample() throws IOException {
         Set<String> tests = new TreeSet<>();
         for (SqlDefect defect : SqlDefect.all()) {
-            assertThat(defect.patchedFiles()).as(defect.name()).isNotEmpty();
+            assertThat(defect.patches()).as(defect.name()).isNotEmpty();
             tests.addAll(defect.failures().keySet());
         }
         assertThat(RuleTests.all()).extracting(Method::getName).containsAll(tests);

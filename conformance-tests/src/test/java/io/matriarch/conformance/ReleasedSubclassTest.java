@@ -3,9 +3,7 @@ package io.matriarch.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.report.Verdict;
-import io.matriarch.conformance.server.Programs;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,23 +12,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The sample's test class of each release compiles and runs unchanged on this suite. */
 @Tag("long")
 class ReleasedSubclassTest {
-    /** A shallow clone lacks these commits. Run {@code git fetch --unshallow} there. */
+
     @ParameterizedTest
     @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void passesTheNewerTestsOrSkipsThem(String release, @TempDir Path directory) throws Exception {
-        String archive = directory.resolve("sample.tar").toString();
-        Programs.run(
-                List.of(
-                        "git",
-                        "-C",
-                        "..",
-                        "archive",
-                        "--output",
-                        archive,
-                        release + ":examples/dcs-plugin"));
-        Programs.run(List.of("tar", "-C", directory.toString(), "-xf", archive));
-        SqlSample sample = SqlSample.compile(directory, directory.resolve("classes"));
-
+        SqlSample sample = SqlSample.of(release, directory);
         assertThat(SuiteRun.of(sample.load("SqlConformanceTest"), "(A.|D2|D3|L1|O4|O5)_.*"))
                 .hasSizeGreaterThan(15)
                 .allMatch(

@@ -79,16 +79,13 @@ record SqlDefect(String name, Map<String, String> failures, List<Patch> patches)
     }
 
     /** The text of each changed file, by its name. */
-    Map<String, String> patchedFiles() throws IOException {
+    Map<String, String> patchedFiles(Path project) throws IOException {
         Map<String, String> files = new HashMap<>();
         for (Patch patch : patches) {
             String folder = patch.file.endsWith(".java") ? "src/main/java" : "src/main/resources";
             String original =
                     Files.readString(
-                            SqlSample.PROJECT
-                                    .resolve(folder)
-                                    .resolve(SqlSample.PACKAGE)
-                                    .resolve(patch.file));
+                            project.resolve(folder).resolve(SqlSample.PACKAGE).resolve(patch.file));
             files.put(patch.file, patch.applyTo(files.getOrDefault(patch.file, original)));
         }
         return files;

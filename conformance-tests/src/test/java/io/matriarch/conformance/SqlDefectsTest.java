@@ -28,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class SqlDefectsTest {
+    /** Its sample implements the SPI directly, and so has a place for every kind of defect. */
+    private static final String RELEASE = "2509132e";
+
     private static final int RUNS = 5;
     private static final ExecutorService SERVERS = RealTime.daemons(3);
 
@@ -62,7 +65,7 @@ class SqlDefectsTest {
 
     @BeforeAll
     static void compile() throws IOException {
-        sample = SqlSample.compile(SqlSample.PROJECT, directory.resolve("sample"));
+        sample = SqlSample.of(RELEASE, directory.resolve("sample"));
     }
 
     private static Stream<Case> cases(boolean histories) throws IOException {

@@ -2,6 +2,7 @@ package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.Programs;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -16,13 +17,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** The SQL sample with its tests, compiled against this version of the SPI and of the suite. */
-record SqlSample(List<Path> classPath) {
-    static final Path PROJECT = Path.of("../examples/dcs-plugin");
+/** The SQL sample of a release with its tests, compiled against today's SPI and suite. */
+record SqlSample(Path project, List<Path> classPath) {
     static final String PACKAGE = "com/example/matriarch/sql/";
 
-    static SqlSample compile(Path project, Path output) throws IOException {
-        SqlSample sample = new SqlSample(List.of(output, project.resolve("src/main/resources")));
+    /** A shallow clone lacks the commit. Run {@code git fetch --unshallow} there. */
+    static SqlSample of(String release, Path project) throws IOException {
+        String archive = Files.createDirectories(project).resolve("sample.tar").toString();
+        Programs.run(
+                List.of(
+                        "git",
+                        "-C",
+                        "..",
+                        "archive",
+                        "--output",
+                        archive,
+                        release + ":examples/dcs-plugin"));
+        Programs.run(List.of("tar", "-C", project.toString(), "-xf", archive));
+        SqlSample sample =
+                new SqlSample(
+                        project,
+                        List.of(project.resolve("classes"), project.resolve("src/main/resources")));
         sample.compileSources(project.resolve("src"));
         return sample;
     }
@@ -30,11 +45,12 @@ record SqlSample(List<Path> classPath) {
     /** A copy whose patched files hide the originals. */
     SqlSample with(SqlDefect defect, Path output) throws IOException {
         Path directory = Files.createDirectories(output.resolve(PACKAGE));
-        for (Map.Entry<String, String> file : defect.patchedFiles().entrySet()) {
+        for (Map.Entry<String, String> file : defect.patchedFiles(project).entrySet()) {
             Files.writeString(directory.resolve(file.getKey()), file.getValue());
         }
         SqlSample patched =
-                new SqlSample(Stream.concat(Stream.of(output), classPath.stream()).toList());
+                new SqlSample(
+                        project, Stream.concat(Stream.of(output), classPath.stream()).toList());
         patched.compileSources(output);
         return patched;
     }
