@@ -1,150 +1,84 @@
 package com.example.matriarch.sql;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import static java.util.stream.Collectors.joining;
+
+import io.matriarch.dcs.library.Hosts;
+import io.matriarch.spi.Deadline;
+import io.matriarch.spi.Section;
 import java.sql.Connection;
-import java.sql.ResultSet;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Optional;
+import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.postgresql.Driver;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Connections with the tables in place. A few idle ones wait for the next call. Thread-safe. */
-final class Connections implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
-    private static final int MOST_IDLE = 2;
-
-    private final SqlSettings settings;
-    private final Clock clock;
-    private final Deque<Connection> idle = new ArrayDeque<>();
-    private boolean closed;
-
-    Connections(SqlSettings settings, Clock clock) {
-        this.settings = settings;
-        this.clock = clock;
+/** A small pool of connections to the server that accepts writes. Thread-safe. */
+final class Connections {
+    interface Action<T> {
+        T apply(PreparedStatement statement) throws SQLException;
     }
 
-    /** An idle connection, or a new one. The caller gives it back or ends it. */
-    Connection take(Duration patience) throws SQLException {
-        Optional<Connection> waiting = idle();
-        return waiting.isPresent() ? waiting.get() : open(patience);
+    private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
+    private final Properties login = new Properties();
+    private final String url;
+    private volatile boolean closed;
+
+    Connections(Section section) {
+        String hosts =
+                Hosts.parse(section, "hosts").stream().map(Hosts::format).collect(joining(","));
+        url = "jdbc:postgresql://" + hosts + "/" + section.text("database").orElse("postgres");
+        login.setProperty("user", "postgres");
+        for (String key :
+                List.of("user", "password", "sslmode", "sslrootcert", "sslcert", "sslkey")) {
+            section.text(key).ifPresent(value -> login.setProperty(key, value));
+        }
+        login.setProperty("ApplicationName", "matriarch");
+        login.setProperty("targetServerType", "primary");
     }
 
-    private synchronized Optional<Connection> idle() throws SQLException {
-        while (!idle.isEmpty()) {
-            Connection connection = idle.pop();
-            if (!connection.isClosed()) {
-                return Optional.of(connection);
+    /**
+     * Uses a socket timeout, not a query timeout. If a commit is cancelled while it waits for a
+     * synchronous standby, PostgreSQL reports success.
+     */
+    <T> T run(Deadline deadline, Action<T> action, String sql, String... values)
+            throws SQLException {
+        Connection pooled = idle.poll();
+        Connection connection = pooled != null ? pooled : connect(deadline);
+        boolean healthy = false;
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            connection.setNetworkTimeout(Runnable::run, (int) deadline.remaining().toMillis() + 1);
+            for (int i = 0; i < values.length; i++) {
+                statement.setString(i + 1, values[i]);
             }
-        }
-        return Optional.empty();
-    }
-
-    void give(Connection connection) {
-        synchronized (this) {
-            if (!closed && idle.size() < MOST_IDLE) {
-                idle.push(connection);
-                return;
-            }
-        }
-        end(connection);
-    }
-
-    /** Ends a connection at once, also under a call that waits on it. */
-    static void end(Connection connection) {
-        try {
-            connection.abort(Runnable::run);
-        } catch (SQLException e) {
-            LOG.debug("could not abort a connection: {}", e.toString());
-        }
-    }
-
-    /** A new connection for the caller alone. */
-    Connection open(Duration patience) throws SQLException {
-        Properties login = new Properties();
-        login.putAll(settings.login());
-        long seconds = Math.max(1, (patience.toMillis() + 999) / 1000);
-        login.setProperty("loginTimeout", Long.toString(seconds));
-        login.setProperty("connectTimeout", Long.toString(seconds));
-        login.setProperty("socketTimeout", Long.toString(seconds));
-        Connection connection = new Driver().connect(settings.url(), login);
-        boolean ready = false;
-        try {
-            prepare(connection);
-            // From here on whoever uses it ends it when its own time is up.
-            connection.setNetworkTimeout(Runnable::run, 0);
-            ready = true;
-            return connection;
+            T result = action.apply(statement);
+            healthy = true;
+            return result;
         } finally {
-            if (!ready) {
-                end(connection);
+            idle.push(connection);
+            // If one connection is broken, the idle ones probably are too.
+            if (!healthy || closed) {
+                closeIdle();
             }
         }
     }
 
-    private void prepare(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row =
-                        statement.executeQuery(
-                                "SELECT to_regclass('"
-                                        + settings.schema()
-                                        + ".layout_1') IS NOT NULL, now()")) {
-            row.next();
-            clock.saw(Clock.at(row, 2));
-            if (!row.getBoolean(1)) {
-                install(connection);
-            }
-        }
+    private Connection connect(Deadline deadline) throws SQLException {
+        long seconds = deadline.remaining().toSeconds() + 1;
+        // Without lock_timeout, abandoned writes would pile up behind a commit that hangs.
+        String timeouts = "?connectTimeout=%s&socketTimeout=%<s&options=-c%%20lock_timeout=%<ss";
+        return new Driver().connect(url + timeouts.formatted(seconds), login);
     }
 
-    /** One client at a time; whoever comes second finds it done. */
-    private void install(Connection connection) throws SQLException {
-        connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SELECT pg_advisory_xact_lock(hashtext('matriarch layout'))");
-            boolean there;
-            // to_regclass would answer from a cache that is older than the lock.
-            try (ResultSet row =
-                    statement.executeQuery(
-                            "SELECT FROM pg_views WHERE viewname = 'layout_1' AND schemaname = '"
-                                    + settings.schema() + "'")) {
-                there = row.next();
-            }
-            if (!there) {
-                statement.execute("CREATE SCHEMA IF NOT EXISTS " + settings.schema());
-                statement.execute("SET LOCAL search_path = " + settings.schema());
-                statement.execute(script());
-                LOG.info("created the tables in schema {} of {}", settings.schema(), settings);
-            }
-            connection.commit();
-        }
-        connection.setAutoCommit(true);
+    void close() throws SQLException {
+        closed = true;
+        closeIdle();
     }
 
-    private static String script() {
-        try (InputStream script = Connections.class.getResourceAsStream("schema.sql")) {
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("could not read schema.sql from the plug-in's jar", e);
+    private void closeIdle() throws SQLException {
+        for (Connection each = idle.poll(); each != null; each = idle.poll()) {
+            each.abort(Runnable::run);
         }
-    }
-
-    @Override
-    public void close() {
-        Deque<Connection> left;
-        synchronized (this) {
-            closed = true;
-            left = new ArrayDeque<>(idle);
-            idle.clear();
-        }
-        left.forEach(Connections::end);
     }
 }

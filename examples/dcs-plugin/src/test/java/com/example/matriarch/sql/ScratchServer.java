@@ -143,10 +143,6 @@ final class ScratchServer {
         return query("SHOW server_version", row -> "PostgreSQL " + row.getString(1));
     }
 
-    int number(String sql) {
-        return query(sql, row -> row.getInt(1));
-    }
-
     private interface Reading<T> {
         T of(ResultSet row) throws SQLException;
     }

@@ -9,8 +9,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * What the kit can do to a {@link ScratchServer}: everything but a compaction, because
- * PostgreSQL keeps no notifications for a connection that ended.
+ * The faults of a {@link ScratchServer}. The server itself has no sessions and keeps no history,
+ * because the library implements both sessions and the watch.
  */
 final class ServerControl implements StoreControl {
     private final ScratchServer server;
@@ -21,7 +21,8 @@ final class ServerControl implements StoreControl {
 
     @Override
     public Set<Ability> abilities() {
-        return EnumSet.complementOf(EnumSet.of(Ability.FORGET_HISTORY));
+        return EnumSet.complementOf(
+                EnumSet.of(Ability.END_SESSION, Ability.COUNT_SESSIONS, Ability.FORGET_HISTORY));
     }
 
     @Override
@@ -61,23 +62,12 @@ final class ServerControl implements StoreControl {
     }
 
     @Override
-    public void endSession(String session) {
-        server.update("DELETE FROM matriarch.session WHERE id = ?", Long.parseLong(session));
-    }
-
-    @Override
-    public int countSessions() {
-        return server.number(
-                "SELECT count(*) FROM matriarch.session WHERE expires > clock_timestamp()");
-    }
-
-    @Override
     public void plant(Scope scope, String key, String text) {
+        // PostgreSQL cannot store a NUL character in a text.
         server.update(
-                "INSERT INTO matriarch.entry VALUES (?, ?, ?, nextval('matriarch.revision'))",
-                scope.path(),
-                key,
-                text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+                "INSERT INTO matriarch.entry VALUES (?, ?, 1)",
+                scope.path() + "/" + key,
+                text.replace('\0', ' '));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package com.example.matriarch.store;
 
+import io.matriarch.dcs.library.CasDcs;
+import io.matriarch.dcs.library.Hosts;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsListener;
@@ -25,22 +27,16 @@ public final class StoreProvider implements DcsProvider {
         return Set.of("hosts");
     }
 
-    /** Checks the settings and starts what runs in the background; waits for nothing. */
+    /** Throw {@code DcsException.Misconfigured} here for an unusable setting. */
     @Override
     public Dcs open(DcsConfig config, DcsListener listener) {
-        return new StoreDcs(config, StoreSettings.of(config.section()));
+        StoreClient client = new StoreClient(Hosts.parse(config.section(), "hosts"));
+        return CasDcs.open(client, config, listener);
     }
 
-    /** Lets the conformance suite put a proxy before each server. All other settings stay. */
+    /** Lets the conformance suite put a proxy in front of each server. */
     @Override
-    public Optional<Section> rerouted(Section section, UnaryOperator<InetSocketAddress> way) {
-        String hosts =
-                StoreSettings.of(section).servers().stream()
-                        .map(server -> new InetSocketAddress(server.host(), server.port()))
-                        .map(way)
-                        .map(to -> to.getHostString() + ":" + to.getPort())
-                        .reduce((one, other) -> one + "," + other)
-                        .orElseThrow();
-        return Optional.of(section.with("hosts", hosts));
+    public Optional<Section> rerouted(Section section, UnaryOperator<InetSocketAddress> proxy) {
+        return Optional.of(Hosts.rerouted(section, "hosts", proxy));
     }
 }

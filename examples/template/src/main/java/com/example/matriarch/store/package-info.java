@@ -1,2 +1,2 @@
-/** A DCS plug-in, begun. */
+/** The starting point of a DCS plug-in. */
 package com.example.matriarch.store;
