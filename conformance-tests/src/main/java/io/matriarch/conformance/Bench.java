@@ -88,6 +88,7 @@ final class Bench implements AutoCloseable {
     private final Timing timing;
     private final Limits limits;
     private final Evidence evidence;
+    private final CallLog calls;
 
     /** A letter first, as names of Services have it (Kubernetes with Endpoints). */
     private final String random = "k" + UUID.randomUUID().toString().substring(0, 8);
@@ -108,6 +109,11 @@ final class Bench implements AutoCloseable {
         this.timing = timing;
         this.limits = limits;
         this.evidence = new Evidence(timing.timeout());
+        this.calls = new CallLog(evidence);
+    }
+
+    CallLog calls() {
+        return calls;
     }
 
     Evidence evidence() {
@@ -170,7 +176,7 @@ final class Bench implements AutoCloseable {
     StoreControl require(Ability ability) {
         assumeTrue(
                 control.abilities().contains(ability),
-                () -> "not tested: the StoreControl does not offer " + ability);
+                () -> "not tested: " + control.whyNot(ability));
         return control;
     }
 
@@ -223,6 +229,16 @@ final class Bench implements AutoCloseable {
         return open(Optional.of(name), scope, section, settings);
     }
 
+    /** A member that another copy of the plug-in opens. */
+    Client member(String name, DcsProvider copy) {
+        return open(copy, config(Optional.of(name), scope(), section));
+    }
+
+    /** A member whose lease and key outlast a test without a renewal, also on a busy machine. */
+    Client memberWithLongTtl(String name) {
+        return member(name, scope(), timing.settings(timing.ttl().plusSeconds(20)));
+    }
+
     /** A read-only client of {@link #scope()}. */
     Client reader() {
         return open(Optional.empty(), scope(), section);
@@ -243,10 +259,14 @@ final class Bench implements AutoCloseable {
     }
 
     Client open(Optional<String> member, Scope scope, Section from, DcsSettings settings) {
+        return open(provider, new DcsConfig(scope, member, from, settings, Ticker.system()));
+    }
+
+    private Client open(DcsProvider plugin, DcsConfig config) {
         Hints hints = new Hints(timing.margin());
-        DcsConfig config = new DcsConfig(scope, member, from, settings, Ticker.system());
-        Client client =
-                new Client(evidence.counting(provider.open(config, hints)), config, hints, this);
+        String name = config.member().orElse("reader");
+        Dcs dcs = calls.recording(name, plugin.open(config, hints));
+        Client client = new Client(dcs, config, hints, this);
         synchronized (this) {
             clients.add(client);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
@@ -78,6 +79,15 @@ final class Client implements AutoCloseable {
     Snapshot read(Deadline deadline) {
         seen = dcs.read(config.scope(), deadline);
         return seen;
+    }
+
+    /** Empty if the DCS gave no answer, as can happen during a reconnect. */
+    Optional<Snapshot> tryRead() {
+        try {
+            return Optional.of(read());
+        } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
+            return Optional.empty();
+        }
     }
 
     Optional<Entry> read(EntryKind kind) {

@@ -1,11 +1,14 @@
 package io.matriarch.conformance;
 
+import io.matriarch.conformance.clock.ShiftedClassLoader;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Value;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,8 +37,14 @@ public abstract class DcsConformance
                 LateRequestRules,
                 LeaseRules,
                 LeaseEndRules,
+                WallClockRules,
+                LeaderUpdateRules,
                 MemberRules,
+                SnapshotRules,
                 ReadingRules,
+                ScopeRules,
+                RefusalRules,
+                ThreadingRules,
                 WriteRules,
                 WatchRules,
                 SessionRules,
@@ -161,6 +170,31 @@ public abstract class DcsConformance
         return bench.provider().getClass();
     }
 
+    /**
+     * Creates the provider again from the classes of another loader, which gives them another wall
+     * clock (L14). Override this if the provider's class has a constructor with parameters.
+     *
+     * @throws ReflectiveOperationException if that is not possible; L14 is then not tested
+     */
+    protected DcsProvider providerFrom(ClassLoader loader) throws ReflectiveOperationException {
+        Class<?> type = bench.provider().getClass();
+        // With its default constructor, a provider that was given arguments may find another DCS.
+        if (Arrays.stream(type.getDeclaredConstructors())
+                .anyMatch(constructor -> constructor.getParameterCount() > 0)) {
+            throw new InstantiationException(
+                    type.getName() + " has a constructor with parameters; override providerFrom()");
+        }
+        Constructor<?> constructor = loader.loadClass(type.getName()).getDeclaredConstructor();
+        constructor.setAccessible(true);
+        return (DcsProvider) constructor.newInstance();
+    }
+
+    @Override
+    public final DcsProvider providerWithShiftedClock() throws ReflectiveOperationException {
+        ShiftedClassLoader loader = new ShiftedClassLoader(pluginClass().getClassLoader());
+        return loader.inContext(providerFrom(loader));
+    }
+
     /** The command that plays the history of this seed again. */
     protected String replay(long seed) {
         return Replay.command(getClass(), seed);
@@ -178,7 +212,7 @@ public abstract class DcsConformance
                                         historiesTogether(),
                                         historyTtl(),
                                         this::replay,
-                                        run.progress()::print)
+                                        run)
                                 .run());
     }
 
@@ -190,7 +224,16 @@ public abstract class DcsConformance
 
     @BeforeEach
     final void openBench(TestInfo test) {
-        Bench.Timing timing = timing(test.getTestMethod().orElseThrow());
+        open(timing(test.getTestMethod().orElseThrow(), Duration.ZERO));
+    }
+
+    /** Replaces the bench for another attempt at a test, with this much more margin. */
+    final void reopenBench(Method test, Duration extra) {
+        bench.close();
+        open(timing(test, extra));
+    }
+
+    private void open(Bench.Timing timing) {
         Bench.Limits limits =
                 new Bench.Limits(
                         namespace(),
@@ -203,12 +246,13 @@ public abstract class DcsConformance
     }
 
     /** Slow rules test upper bounds on time, so they get no margin. */
-    private Bench.Timing timing(Method test) {
-        Duration margin =
+    private Bench.Timing timing(Method test, Duration extra) {
+        Duration configured =
                 test.isAnnotationPresent(SlowRule.class)
                         ? Duration.ZERO
                         : Duration.ofSeconds(Integer.getInteger("conformance.margin", 0));
-        Duration ttl = test.isAnnotationPresent(WaitsForExpiry.class) ? ttl() : ttl().plus(margin);
+        Duration margin = configured.plus(extra);
+        Duration ttl = ttl().plus(test.isAnnotationPresent(WaitsForExpiry.class) ? extra : margin);
         return new Bench.Timing(ttl, slack(), loopWait(), timeout(), shortTimeout(), margin);
     }
 

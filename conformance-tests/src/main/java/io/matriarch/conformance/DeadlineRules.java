@@ -72,16 +72,17 @@ interface DeadlineRules extends Rules {
     }
 
     private void allEndInTime(Client client, Lease lease) {
-        try (Pulse pulse = Pulse.start()) {
-            for (Call call : Call.all(client, lease)) {
-                Ending ending = call.by(bench().shortly());
-                // Nobody answers for a machine that stands still.
-                Duration late = pulse.ranSince(System.nanoTime() - ending.lateNanos());
-                assertThat(late)
-                        .as("time by which %s overran its deadline: %s", call.name(), ending)
-                        .isLessThanOrEqualTo(GRACE);
-            }
-        }
+        Call.all(client, lease).forEach(call -> assertEndsInTime(call, bench().shortly()));
+    }
+
+    /** Time in which the machine stood still does not count. */
+    static Ending assertEndsInTime(Call call, Deadline deadline) {
+        Pulse pulse = Pulse.shared();
+        Ending ending = call.by(deadline);
+        assertThat(pulse.ranSince(System.nanoTime() - ending.lateNanos()))
+                .as("time by which %s overran its deadline: %s", call.name(), ending)
+                .isLessThanOrEqualTo(GRACE);
+        return ending;
     }
 
     /** A write that was given up may land late; a newer one must survive that. */

@@ -1,14 +1,10 @@
 package io.matriarch.conformance;
 
-import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Ticker;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -60,22 +56,8 @@ final class Evidence {
         add(what, seen, needed);
     }
 
-    /** The same instance, with the outcome of each call counted. */
-    Dcs counting(Dcs dcs) {
-        InvocationHandler handler =
-                (proxy, method, arguments) -> {
-                    try {
-                        return count(method.invoke(dcs, arguments));
-                    } catch (InvocationTargetException e) {
-                        throw count(e.getCause());
-                    }
-                };
-        return (Dcs)
-                Proxy.newProxyInstance(
-                        Dcs.class.getClassLoader(), new Class<?>[] {Dcs.class}, handler);
-    }
-
-    private synchronized <T> T count(T result) {
+    /** Counts what a call has returned or thrown. */
+    synchronized void count(Object result) {
         if (result instanceof Outcome.Applied || result instanceof Snapshot) {
             calls.merge("applied", 1L, Long::sum);
         } else if (result instanceof Outcome.Refused) {
@@ -83,7 +65,6 @@ final class Evidence {
         } else if (result instanceof DcsException) {
             calls.merge("unanswered", 1L, Long::sum);
         }
-        return result;
     }
 
     /** The first kind of observation of which there are too few. */

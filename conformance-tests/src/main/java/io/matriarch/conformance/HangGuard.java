@@ -1,5 +1,6 @@
 package io.matriarch.conformance;
 
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -15,13 +16,13 @@ final class HangGuard {
 
     private HangGuard() {}
 
-    /** Returns or throws what the call does. */
+    /** Returns or throws what the call does. An abandoned call violates D1, and no other rule. */
     static Object call(Deadline deadline, Function<Deadline, Object> call) {
         Future<Object> result = THREADS.submit(() -> call.apply(deadline));
         try {
             return RealTime.result(result, deadline.remaining().plus(OVERRUN));
         } catch (TimeoutException e) {
-            throw new IllegalStateException(
+            throw new DcsException.OutcomeUnknown(
                     "the call had not returned %d s after its deadline, and was abandoned"
                             .formatted(OVERRUN.toSeconds()),
                     e);

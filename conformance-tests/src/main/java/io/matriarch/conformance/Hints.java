@@ -3,6 +3,9 @@ package io.matriarch.conformance;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -11,6 +14,7 @@ final class Hints implements DcsListener {
     private static final Pulse PULSE = Pulse.shared();
 
     private final Duration margin;
+    private final Map<EntryKind, Long> covering = new EnumMap<>(EntryKind.class);
     private long count;
 
     Hints(Duration margin) {
@@ -20,7 +24,14 @@ final class Hints implements DcsListener {
     @Override
     public synchronized void changed(Set<EntryKind> hint) {
         count++;
+        (hint.isEmpty() ? EnumSet.allOf(EntryKind.class) : hint)
+                .forEach(kind -> covering.put(kind, count));
         notifyAll();
+    }
+
+    /** The number of the last hint that named this kind or was empty; 0 if there was none. */
+    synchronized long lastCovering(EntryKind kind) {
+        return covering.getOrDefault(kind, 0L);
     }
 
     synchronized long count() {

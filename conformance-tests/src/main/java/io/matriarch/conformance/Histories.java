@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
@@ -36,7 +35,9 @@ final class Histories implements Campaign.Observer {
 
     private final Bench bench;
     private final LongFunction<String> replay;
-    private final Consumer<String> progress;
+    private final Run run;
+    private final Deadline lastStart;
+    private final Map<HistoryCheck, Failure> unconfirmed = new EnumMap<>(HistoryCheck.class);
     private final Set<Action> faults;
     private final Duration ttl;
     private final Campaign.Size planned;
@@ -47,6 +48,7 @@ final class Histories implements Campaign.Observer {
     private Deadline nextProgress = Deadline.after(Ticker.system(), PROGRESS_INTERVAL);
     private int started;
     private int completed;
+    private int omitted;
 
     /** A failed history, whose message already names the rule. */
     static final class Violation extends AssertionError {
@@ -68,10 +70,11 @@ final class Histories implements Campaign.Observer {
             int together,
             Duration ttl,
             LongFunction<String> replay,
-            Consumer<String> progress) {
+            Run run) {
         this.bench = bench;
         this.replay = replay;
-        this.progress = progress;
+        this.run = run;
+        this.lastStart = run.budget(ttl).forHistories();
         this.ttl = ttl;
         faults = RealWorld.faults(bench.control());
         planned =
@@ -88,8 +91,10 @@ final class Histories implements Campaign.Observer {
 
     /** Runs the histories, and returns this object. */
     Histories run() {
-        progress.accept(
-                "running %d random histories from seed %d".formatted(planned.count(), seed()));
+        run.progress()
+                .print(
+                        "running %d random histories from seed %d"
+                                .formatted(planned.count(), seed()));
         run(planned.count(), planned.together());
         // With a seed or a count, the user asks for exactly these histories.
         if (Long.getLong("conformance.seed") == null
@@ -101,11 +106,11 @@ final class Histories implements Campaign.Observer {
     }
 
     private void runExtra() {
-        Deadline end = Deadline.after(Ticker.system(), EXTRA_TIME);
+        Deadline end = lastStart.atMost(EXTRA_TIME);
         int usual = Math.min(planned.count(), planned.together());
         int together = evidence.overload().isPresent() ? (usual + 3) / 4 : usual;
         while (failures.isEmpty() && lacksEvidence() && !end.passed()) {
-            progress.accept("too little evidence so far; running %d more".formatted(together));
+            run.progress().print("too little evidence so far; running %d more".formatted(together));
             run(together, together);
         }
     }
@@ -141,15 +146,34 @@ final class Histories implements Campaign.Observer {
         completed++;
         if (nextProgress.passed()) {
             nextProgress = Deadline.after(Ticker.system(), PROGRESS_INTERVAL);
-            progress.accept("%d of %d histories done".formatted(completed, started));
+            run.progress().print("%d of %d histories done".formatted(completed, started));
         }
     }
 
     @Override
-    public void shrinking(HistoryCheck check) {
-        progress.accept(
-                "a history violates %s; shrinking it for up to %d s"
-                        .formatted(check.rule(), planned.shrinking().toSeconds()));
+    public boolean hasTime() {
+        boolean late = lastStart.passed();
+        omitted += late ? 1 : 0;
+        return !late;
+    }
+
+    @Override
+    public void violated(Failure failure) {
+        run.progress().print(headline(failure) + "; replay: " + replay.apply(failure.seed()));
+        run.provisional(RuleTests.ofHistories(failure.check()), message(failure));
+    }
+
+    @Override
+    public void unconfirmed(Failure failure) {
+        unconfirmed.put(failure.check(), failure);
+    }
+
+    @Override
+    public void shrinking() {
+        run.progress()
+                .print(
+                        "looking for shorter histories with the same violations, for up to %d s"
+                                .formatted(planned.shrinking().toSeconds()));
     }
 
     long seed() {
@@ -179,20 +203,31 @@ final class Histories implements Campaign.Observer {
             throw new Violation(message(failures.get(check)));
         }
         assumeTrue(
+                !unconfirmed.containsKey(check),
+                () ->
+                        "not tested: too little evidence: a second run did not confirm that "
+                                + headline(unconfirmed.get(check)));
+        assumeTrue(omitted < started, "not tested: no time was left for histories");
+        assumeTrue(
                 isJudged(),
                 "not tested: in every history a client threw an exception on open or close, see O1");
         assumeTrue(
                 applies(check),
-                "not tested: the StoreControl offers none of LINK, STOP and FREEZE");
+                () -> "not tested: " + bench.control().whyNot(StoreControl.Ability.LINK));
         Optional<String> overload = evidence.overload();
         assumeTrue(overload.isEmpty(), () -> "not tested: too little evidence: " + overload.get());
         HistoryEvidence.Count count = evidence.of(check);
         ofTest.add(count.what(), count.seen(), count.needed());
     }
 
+    private static String headline(Failure failure) {
+        return "%s is violated in the history of seed %d: %s"
+                .formatted(failure.check().rule(), failure.seed(), failure.found().sentence());
+    }
+
     private String message(Failure failure) {
         return """
-                %s is violated in the history of seed %d: %s
+                %s
 
                 steps, %d of %d left after %d shrinking attempts:
                 %s
@@ -201,9 +236,7 @@ final class Histories implements Campaign.Observer {
 
                 replay: %s"""
                 .formatted(
-                        failure.check().rule(),
-                        failure.seed(),
-                        failure.found().sentence(),
+                        headline(failure),
                         failure.steps().size(),
                         failure.original(),
                         failure.tries(),
@@ -214,10 +247,11 @@ final class Histories implements Campaign.Observer {
 
     @Override
     public String toString() {
-        return "%d, %swith %s, under %s"
+        return "%d%s, %swith %s, under %s"
                 .formatted(
-                        started,
-                        completed < started
+                        started - omitted,
+                        omitted > 0 ? " (no time for " + omitted + " more)" : "",
+                        completed < started - omitted
                                 ? "of which "
                                         + completed
                                         + " could be checked (a client threw on open or close), "

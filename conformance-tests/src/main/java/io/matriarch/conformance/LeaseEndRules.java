@@ -2,7 +2,7 @@ package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.spi.EntryKind;
+import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.Lease;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -168,7 +168,9 @@ interface LeaseEndRules extends Rules {
         Client next = bench().member("b");
         Lease first = holder.take();
         awaitFree(next, Leases.bound(holder, bench()));
-        assertThat(next.take().epoch()).isGreaterThan(first.epoch());
+        assertThat(next.take().epoch())
+                .as("the epoch of the next holder")
+                .isGreaterThan(first.epoch());
     }
 
     @Test
@@ -191,6 +193,30 @@ interface LeaseEndRules extends Rules {
         awaitFree(reader, Duration.ofNanos(left));
     }
 
+    /** The daemon of a hung primary stops renewing and touching, but keeps reading. */
+    @Test
+    @SlowRule
+    default void L17_readsDoNotExtendTheLease() {
+        Client holder = bench().member("a");
+        Client rival = connected(bench().member("b"));
+        holder.take();
+        boolean expired =
+                RealTime.await(
+                        Leases.bound(holder, bench()),
+                        () -> {
+                            holder.read();
+                            RealTime.pass(ttl(holder).dividedBy(20));
+                            return rival.leader().isEmpty();
+                        });
+        // Whether it expires without the reads is rule L13.
+        if (!expired
+                && RealTime.await(Leases.bound(holder, bench()), () -> rival.leader().isEmpty())) {
+            throw new NotKept(
+                    "the rule is a SHOULD: the lease expired only after its holder had stopped reading");
+        }
+        bench().evidence().add("leases that expired while their holder read", expired ? 1 : 0, 1);
+    }
+
     /** Connecting can take much of a short lease. */
     private static Client connected(Client client) {
         client.read();
@@ -198,8 +224,10 @@ interface LeaseEndRules extends Rules {
     }
 
     private static void awaitFree(Client reader, Duration patience) {
-        boolean free = RealTime.await(patience, () -> reader.read(EntryKind.LEADER).isEmpty());
-        assertThat(free).as("the leader key has expired after the ttl and slack()").isTrue();
+        boolean free = RealTime.await(patience, () -> reader.leader().isEmpty());
+        assertThat(free)
+                .as("the leader key has expired after the ttl and the slack of the backend")
+                .isTrue();
     }
 
     private static Duration ttl(Client client) {

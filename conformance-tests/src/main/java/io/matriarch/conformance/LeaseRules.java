@@ -3,11 +3,13 @@ package io.matriarch.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
+import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Value;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +63,40 @@ interface LeaseRules extends Rules {
         assertThat(holder.leader()).contains("a");
     }
 
+    /** The daemon renews on a timer, with the last snapshot that it has, or an empty one. */
+    @Test
+    default void L4_aRenewalWithAnOutdatedSnapshotIsApplied() {
+        Client holder = bench().member("a");
+        holder.take();
+
+        for (Snapshot outdated :
+                List.of(
+                        holder.seen(),
+                        holder.read(),
+                        holder.seen(),
+                        Snapshot.empty(System.nanoTime()))) {
+            assertThat(holder.dcs().renew(outdated, LeaderUpdate.NONE, bench().soon()))
+                    .as(
+                            "a renewal with a snapshot whose leader is %s",
+                            outdated.leader().orElse("missing"))
+                    .isInstanceOf(Outcome.Applied.class);
+        }
+    }
+
+    @Test
+    default void L16_aRenewalKeepsTheEpoch() {
+        Client holder = bench().memberWithLongTtl("a");
+        long first = holder.take().epoch();
+        for (int n = 0; n < 2; n++) {
+            long renewed = holder.prolong().epoch();
+            if (renewed != first) {
+                throw new NotKept(
+                        "the rule is a SHOULD: a renewal changed the epoch from %d to %d"
+                                .formatted(first, renewed));
+            }
+        }
+    }
+
     @Test
     default void L5_renewByAnotherIsRefusedAndChangesNothing() {
         Client holder = bench().member("a");
@@ -89,7 +125,9 @@ interface LeaseRules extends Rules {
                         .entry(EntryKind.STATUS)
                         .map(Entry::text)
                         .equals(Optional.of(unwritable.text())),
-                "not tested: the DCS accepted the value of unwritable() as the status");
+                "not tested: the DCS accepted a status of "
+                        + unwritable.text().length()
+                        + " characters, and the test needs one that it rejects");
     }
 
     @Test
@@ -98,13 +136,19 @@ interface LeaseRules extends Rules {
         Client b = bench().member("b");
         Lease first = a.take();
         Lease renewed = a.prolong();
-        assertThat(renewed.epoch()).isGreaterThanOrEqualTo(first.epoch());
+        assertThat(renewed.epoch())
+                .as("the epoch after a renewal")
+                .isGreaterThanOrEqualTo(first.epoch());
         a.release(renewed);
         Lease second = b.take();
-        assertThat(second.epoch()).isGreaterThan(renewed.epoch());
+        assertThat(second.epoch())
+                .as("the epoch of the next holder")
+                .isGreaterThan(renewed.epoch());
         b.release(second);
         Lease third = a.take();
-        assertThat(third.epoch()).isGreaterThan(second.epoch());
+        assertThat(third.epoch())
+                .as("the epoch of the first holder, when it returns")
+                .isGreaterThan(second.epoch());
     }
 
     /** Fails for epochs that are counted in an entry of the scope. */
@@ -115,7 +159,7 @@ interface LeaseRules extends Rules {
         Lease first = a.take();
         a.dcs().purge(bench().soon());
         Lease second = b.take();
-        assertThat(second.epoch()).isGreaterThan(first.epoch());
+        assertThat(second.epoch()).as("the epoch of the next holder").isGreaterThan(first.epoch());
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Outcome;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** M: the record of each member. */
@@ -34,7 +35,27 @@ interface MemberRules extends Rules {
         Entry leader = a.read(EntryKind.LEADER).orElseThrow();
         Entry member = a.seen().members().get("a");
         assumeTrue(leader.session().isPresent(), "not tested: the DCS does not expose sessions");
-        assertThat(member.session()).isEqualTo(leader.session());
+        assertThat(member.session())
+                .as("the session of the member key, compared with that of the leader key")
+                .isEqualTo(leader.session());
+    }
+
+    /** After a restart of the daemon, the key of the previous process is still there. */
+    @Test
+    default void M1_aNewProcessTakesOverTheMemberKey() {
+        Client previous = bench().member("a");
+        previous.touch("{\"n\":1}");
+        previous.close();
+        Client next = bench().member("a");
+        next.read();
+
+        assertThat(next.touch("{\"n\":2}"))
+                .as("the touch of the new process")
+                .isInstanceOf(Outcome.Applied.class);
+
+        assertThat(Optional.ofNullable(next.read().members().get("a")).map(Entry::text))
+                .as("the member key")
+                .contains("{\"n\":2}");
     }
 
     @Test

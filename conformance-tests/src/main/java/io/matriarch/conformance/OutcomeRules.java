@@ -108,7 +108,7 @@ interface OutcomeRules extends Rules {
                                     RealTime.pass(bench().timing().shortTimeout().dividedBy(2));
                                     link.heal();
                                 });
-        assertThat(ending.refused()).isFalse();
+        assertThat(ending.refused()).as("an unguarded write is refused: %s", ending).isFalse();
         if (!arrived.get()) {
             // The client needs the reply to an earlier request before it writes.
             LateRequest.forEachPosition(bench(), this::isNotAppliedTwice);
@@ -199,7 +199,7 @@ interface OutcomeRules extends Rules {
         link.dropReplies();
         Call.touch(client, "{}").by(bench().shortly());
         link.heal();
-        assertThat(client.touch("{}").isApplied()).isTrue();
+        assertThat(client.touch("{}").isApplied()).as("the touch is applied").isTrue();
         assertThat(client.read().members().get("a").text()).isEqualTo("{}");
     }
 

@@ -5,6 +5,7 @@ import io.matriarch.conformance.report.NotKept;
 import io.matriarch.conformance.report.TestVerdict;
 import io.matriarch.spi.DcsException;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -12,11 +13,16 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.platform.commons.support.ReflectionSupport;
 import org.opentest4j.TestAbortedException;
 
 /**
  * Runs the test of a rule. A failure gets the rule's text, and a note if the machine was slow. A
  * test that ends without enough {@link Evidence} is skipped instead of passed.
+ *
+ * <p>A failure that a slow machine can explain counts only if it recurs twice. The last attempt has
+ * longer time limits, so its success is reported as not tested.
  */
 final class RuleInterceptor implements InvocationInterceptor {
     /**
@@ -24,7 +30,10 @@ final class RuleInterceptor implements InvocationInterceptor {
      */
     private static final Pattern TIMED =
             Pattern.compile(
-                    "(A\\d|D[14]|L[568]|L13|M2|N[1-46]|S[35])_|L4_aRenewedLease|.*(RanOut|DeadProcess)");
+                    "(A\\d|D[145]|L[568]|L1[347]|M2|N[1-46]|R6|S[35])_|L4_aRenewedLease|.*(RanOut|DeadProcess)");
+
+    private static final int LAST_ATTEMPT = 3;
+    private static final Duration LAST_MARGIN = Duration.ofSeconds(3);
 
     @Override
     public void interceptTestMethod(
@@ -36,18 +45,53 @@ final class RuleInterceptor implements InvocationInterceptor {
             invocation.proceed();
             return;
         }
-        Bench bench = ((Rules) context.getRequiredTestInstance()).bench();
-        if (Run.of(context.getRequiredTestClass()).isAtFirstTest()) {
-            bench.warmUp();
+        DcsConformance suite = (DcsConformance) context.getRequiredTestInstance();
+        Method test = method.getExecutable();
+        Run run = Run.of(context.getRequiredTestClass());
+        TimeBudget budget = run.budget(suite.ttl());
+        boolean ofHistories = test.getDeclaringClass() == HistoryRules.class;
+        if (!ofHistories || !run.hasHistories()) {
+            budget.assumeTimeLeft();
         }
+        if (run.isAtFirstTest()) {
+            suite.bench().warmUp();
+        }
+        Optional<AssertionError> doubtful =
+                attempt(test.getName(), suite.bench(), invocation::proceed);
+        for (int number = 2; doubtful.isPresent(); number++) {
+            AssertionError failure = doubtful.get();
+            if (ofHistories || number > LAST_ATTEMPT) {
+                throw failure;
+            }
+            budget.assumeTimeLeft();
+            run.progress()
+                    .print(
+                            "%s failed while the machine was slow; repeating it"
+                                    .formatted(test.getName()));
+            suite.reopenBench(test, number == LAST_ATTEMPT ? LAST_MARGIN : Duration.ZERO);
+            doubtful =
+                    attempt(
+                            test.getName(),
+                            suite.bench(),
+                            () -> ReflectionSupport.invokeMethod(test, suite));
+            if (doubtful.isEmpty() && number == LAST_ATTEMPT) {
+                throw new TestAbortedException(
+                        "not tested: too little evidence: the machine was slow, and the test passed only with longer time limits",
+                        failure);
+            }
+        }
+    }
+
+    /** Returns a failure that a slow machine can explain, and throws any other. */
+    private static Optional<AssertionError> attempt(String name, Bench bench, Executable test)
+            throws Throwable {
         Pulse pulse = Pulse.shared();
         long start = System.nanoTime();
         Supplier<String> slowness =
                 () -> SlowMachine.note(pulse.stalls(), start, System.nanoTime());
-        String name = method.getExecutable().getName();
         boolean timed = TIMED.matcher(name).lookingAt();
         try {
-            invocation.proceed();
+            test.execute();
         } catch (NotKept e) {
             throw timed && e.getMessage().startsWith("the rule is a SHOULD")
                     ? new NotKept(e.getMessage() + slowness.get())
@@ -55,31 +99,43 @@ final class RuleInterceptor implements InvocationInterceptor {
         } catch (TestAbortedException | Histories.Violation e) {
             throw e;
         } catch (RuntimeException | AssertionError e) {
-            boolean mayBeSlowness =
-                    timed
-                            || e instanceof DcsException
-                                    && !(e instanceof DcsException.Misconfigured);
-            throw failure(name, e, mayBeSlowness ? slowness.get() : "");
+            boolean unanswered =
+                    e instanceof DcsException && !(e instanceof DcsException.Misconfigured);
+            // Every test assumes that a lease outlasts a few calls.
+            long halfALease = bench.timing().ttl().toNanos() / 2;
+            long end = System.nanoTime();
+            boolean stoodStill =
+                    pulse.stalls().stream()
+                            .anyMatch(stall -> stall.within(start, end) > halfALease);
+            String note = timed || unanswered || stoodStill ? slowness.get() : "";
+            AssertionError failure = failure(name, e, note, bench.calls().describe());
+            if (note.isEmpty()) {
+                throw failure;
+            }
+            return Optional.of(failure);
         }
         Optional<String> shortfall = bench.evidence().shortfall();
         if (shortfall.isPresent()) {
             throw new TestAbortedException(
                     "not tested: too little evidence: " + shortfall.get() + slowness.get());
         }
+        return Optional.empty();
     }
 
-    private static AssertionError failure(String test, Throwable thrown, String slowness) {
+    private static AssertionError failure(
+            String test, Throwable thrown, String slowness, String calls) {
         String rule = TestVerdict.ruleOf(test);
         boolean compared = thrown instanceof AssertionError;
         AssertionError failure =
                 new AssertionError(
-                        "%s fails: expected that %s%s\nThe contract: %s\n%s"
+                        "%s fails: expected that %s%s\nThe contract: %s\n%s%s"
                                 .formatted(
                                         rule,
                                         words(test),
                                         slowness,
                                         Contract.rule(rule).orElseThrow(),
-                                        compared ? thrown.getMessage() : thrown),
+                                        compared ? thrown.getMessage() : thrown,
+                                        calls),
                         compared ? thrown.getCause() : thrown);
         failure.setStackTrace(thrown.getStackTrace());
         return failure;

@@ -29,11 +29,25 @@ final class RuleTests implements MethodOrderer {
 
     /** These verdicts, and one for each test that has none. */
     static List<TestVerdict> withUnselected(Collection<TestVerdict> verdicts) {
+        return withMissing(verdicts, "not selected");
+    }
+
+    /** The name of the test that reports this check. */
+    static String ofHistories(HistoryCheck check) {
+        return all().stream()
+                .map(Method::getName)
+                .filter(name -> name.startsWith(check.rule() + "_histories_"))
+                .findAny()
+                .orElseThrow();
+    }
+
+    /** These verdicts, and one with this reason for each test that has none. */
+    static List<TestVerdict> withMissing(Collection<TestVerdict> verdicts, String reason) {
         List<TestVerdict> tests = new ArrayList<>(verdicts);
         all().stream()
                 .map(Method::getName)
                 .filter(test -> verdicts.stream().map(TestVerdict::test).noneMatch(test::equals))
-                .forEach(test -> tests.add(TestVerdict.of(test, Verdict.NOT_RUN, "not selected")));
+                .forEach(test -> tests.add(TestVerdict.of(test, Verdict.NOT_RUN, reason)));
         return tests;
     }
 

@@ -9,6 +9,7 @@ import io.matriarch.conformance.report.Verdict;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.DcsTraits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
@@ -30,7 +31,13 @@ final class Run {
     private final Map<String, Map<String, Long>> evidence = new HashMap<>();
     private final Instant began = Instant.now();
     private final Map<String, TestVerdict> verdicts = new TreeMap<>();
-    private Optional<Histories> histories = Optional.empty();
+    private final Map<String, TestVerdict> provisional = new TreeMap<>();
+    private Optional<TimeBudget> budget = Optional.empty();
+
+    /** Not this object's lock, because running histories report their violations. */
+    private final Object playing = new Object();
+
+    private volatile Optional<Histories> histories = Optional.empty();
     private Optional<RuntimeException> unplayable = Optional.empty();
     private Optional<Subject> subject = Optional.empty();
     private Optional<Bench> bench = Optional.empty();
@@ -71,19 +78,42 @@ final class Run {
      * The histories are played once, for the first test that judges them. If that fails, it has
      * failed for the others too: it may take minutes.
      */
-    synchronized Histories histories(Supplier<Histories> played) {
-        if (unplayable.isPresent()) {
-            throw unplayable.get();
-        }
-        if (histories.isEmpty()) {
-            try {
-                histories = Optional.of(played.get());
-            } catch (RuntimeException e) {
-                unplayable = Optional.of(e);
-                throw e;
+    Histories histories(Supplier<Histories> played) {
+        synchronized (playing) {
+            if (unplayable.isPresent()) {
+                throw unplayable.get();
             }
+            if (histories.isEmpty()) {
+                try {
+                    histories = Optional.of(played.get());
+                } catch (RuntimeException e) {
+                    unplayable = Optional.of(e);
+                    throw e;
+                }
+            }
+            return histories.get();
         }
-        return histories.get();
+    }
+
+    boolean hasHistories() {
+        return histories.isPresent();
+    }
+
+    /** The first call starts it. */
+    synchronized TimeBudget budget(Duration ttl) {
+        budget = budget.or(() -> Optional.of(TimeBudget.start(ttl)));
+        return budget.get();
+    }
+
+    /** Reports a failure before its test has run, in case the run is stopped. */
+    synchronized void provisional(String test, String reason) {
+        provisional.put(test, TestVerdict.of(test, Verdict.FAILED, reason));
+        save(false);
+    }
+
+    /** A run that is stopped leaves the report that was saved last. */
+    private synchronized void save(boolean complete) {
+        subject.ifPresent(named -> ReportFiles.write(reportDirectory(), report(named, complete)));
     }
 
     synchronized TestVerdict ended(String test, Verdict verdict, String reason) {
@@ -95,14 +125,15 @@ final class Run {
                         reason,
                         evidence.getOrDefault(test, Map.of()));
         verdicts.put(test, ended);
+        save(false);
         return ended;
     }
 
     /** Writes the report, unless no test got as far as naming the plug-in, and forgets the run. */
     static void finish(Class<?> testClass) {
         Run run = RUNS.remove(testClass);
-        if (run != null && run.subject.isPresent()) {
-            ReportFiles.write(reportDirectory(), run.report(run.subject.get()));
+        if (run != null) {
+            run.save(true);
         }
     }
 
@@ -117,7 +148,7 @@ final class Run {
                         .orElse("");
     }
 
-    private RunReport report(Subject named) {
+    private RunReport report(Subject named, boolean complete) {
         Bench used = bench.orElseThrow();
         Class<?> provider = named.plugin();
         Map<String, String> versions = new LinkedHashMap<>();
@@ -129,6 +160,11 @@ final class Run {
         run.put("begun", began.truncatedTo(ChronoUnit.SECONDS).toString());
         Optional.ofNullable(System.getProperty("conformance.commit"))
                 .ifPresent(commit -> run.put("commit", commit));
+        Map<String, TestVerdict> known = new TreeMap<>(verdicts);
+        if (!complete) {
+            run.put("state", "incomplete: the run is in progress, or was stopped");
+            provisional.forEach(known::putIfAbsent);
+        }
         return new RunReport(
                 named.name(),
                 used.provider().name() + " (" + provider.getName() + ")",
@@ -138,7 +174,7 @@ final class Run {
                 traits.or(() -> histories.flatMap(Histories::traits)),
                 histories.map(Histories::seed),
                 histories.map(Histories::toString).orElse("none played"),
-                RuleTests.withUnselected(verdicts.values()));
+                RuleTests.withMissing(known.values(), complete ? "not selected" : "not reached"));
     }
 
     /** Packages of plain folders carry no version; the build that runs the tests knows it. */

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.conformance.StoreControl.Ability;
 import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.DcsTraits;
+import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,10 +35,15 @@ interface SessionRules extends Rules {
         assumeTrue(lost.isPresent(), "not tested: the DCS does not expose sessions");
         control.endSession(lost.get());
         a.prolong();
-        assertThat(a.touch("{}").isApplied()).isTrue();
+        assertThat(a.touch("{}").isApplied()).as("the touch is applied").isTrue();
         Optional<String> leader = a.read(EntryKind.LEADER).orElseThrow().session();
         Optional<String> member = a.seen().members().get("a").session();
-        assertThat(leader).isPresent().isNotEqualTo(lost).isEqualTo(member);
+        assertThat(leader)
+                .as(
+                        "the session of the leader key, which must have a new id and be that of the member key")
+                .isPresent()
+                .isNotEqualTo(lost)
+                .isEqualTo(member);
     }
 
     @Test
@@ -47,7 +54,7 @@ interface SessionRules extends Rules {
         Optional<String> lost = a.read().members().get("a").session();
         assumeTrue(lost.isPresent(), "not tested: the DCS does not expose sessions");
         control.endSession(lost.get());
-        assertThat(a.touch("{}").isApplied()).isTrue();
+        assertThat(a.touch("{}").isApplied()).as("the touch is applied").isTrue();
         assertThat(a.read().members()).containsKey("a");
     }
 
@@ -56,7 +63,9 @@ interface SessionRules extends Rules {
         Client client = bench().member("a");
         client.take();
         DcsTraits traits = client.dcs().traits();
-        assertThat(traits.effectiveTtl()).isGreaterThanOrEqualTo(traits.smallestTtl());
+        assertThat(traits.effectiveTtl())
+                .as("the effective ttl, compared with smallestTtl")
+                .isGreaterThanOrEqualTo(traits.smallestTtl());
         assertGranted(traits, bench().timing().ttl());
         if (traits.effectiveTtl().compareTo(bench().timing().ttl()) < 0) {
             throw new NotKept(
@@ -75,8 +84,7 @@ interface SessionRules extends Rules {
         if (!bench().ttlMayBeLimited() || traits.note().isBlank()) {
             assertThat(traits.effectiveTtl())
                     .as(
-                            "the effective ttl (a smaller one needs ttlMayBeLimited() and a note in"
-                                    + " DcsTraits)")
+                            "the effective ttl (a smaller one must be declared, with a note in DcsTraits)")
                     .isGreaterThanOrEqualTo(wanted);
         }
     }
@@ -187,6 +195,7 @@ interface SessionRules extends Rules {
         reader.read();
         holder.take();
         assertThat(RealTime.spent(holder::close))
+                .as("time that close took")
                 .isLessThanOrEqualTo(CLOSE.plus(bench().timing().margin()));
         assertThat(reader.leader()).contains("a");
         reader.close();
@@ -204,7 +213,9 @@ interface SessionRules extends Rules {
         Client holder = bench().member("a");
         holder.take();
         bench().freeze();
-        assertThat(RealTime.spent(holder::close)).isLessThanOrEqualTo(CLOSE);
+        assertThat(RealTime.spent(holder::close))
+                .as("time that close took")
+                .isLessThanOrEqualTo(CLOSE);
     }
 
     @Test
@@ -214,7 +225,9 @@ interface SessionRules extends Rules {
         Client holder = bench().member("a", link);
         holder.take();
         link.blackHole();
-        assertThat(RealTime.spent(holder::close)).isLessThanOrEqualTo(CLOSE);
+        assertThat(RealTime.spent(holder::close))
+                .as("time that close took")
+                .isLessThanOrEqualTo(CLOSE);
     }
 
     private static Set<Thread> liveThreads() {
@@ -234,7 +247,9 @@ interface SessionRules extends Rules {
                         + " and never go back");
         for (int n = 0; n < ReadingRules.WRITES; n++) {
             Version version = writer.put(EntryKind.CONFIG, Integer.toString(n));
-            assertThat(reader.read(EntryKind.CONFIG).orElseThrow().version()).isEqualTo(version);
+            assertThat(reader.read(EntryKind.CONFIG).orElseThrow().version())
+                    .as("the version that is read after the write of another client")
+                    .isEqualTo(version);
         }
     }
 
@@ -253,5 +268,25 @@ interface SessionRules extends Rules {
         assertThat(weak && traits.note().isBlank())
                 .as("a weakness is declared but the note is empty: %s", traits)
                 .isFalse();
+    }
+
+    @Test
+    default void S8_reportReloadAndPrepareToCloseChangeNothing() {
+        Client holder = bench().memberWithLongTtl("a");
+        holder.take();
+        holder.put(EntryKind.CONFIG, "{}");
+        Map<EntryKind, Entry> before = holder.read().entries();
+
+        holder.dcs().report(bench().soon());
+        assertThat(holder.dcs().reload(bench().section(), bench().section()))
+                .as("keys of an unchanged section that need a restart")
+                .isEmpty();
+        holder.dcs().prepareToClose(bench().soon());
+
+        assertThat(holder.read().entries()).as("the entries after these calls").isEqualTo(before);
+        Lease lease = holder.prolong();
+        assertThat(holder.release(lease))
+                .as("the release after prepareToClose")
+                .isInstanceOf(Outcome.Applied.class);
     }
 }

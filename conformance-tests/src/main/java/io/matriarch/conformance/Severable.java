@@ -17,7 +17,7 @@ final class Severable {
         boolean stoppable = bench.offers(Ability.STOP);
         assumeTrue(
                 stoppable || bench.offers(Ability.LINK),
-                "not tested: the StoreControl offers neither STOP nor LINK");
+                () -> "not tested: " + bench.control().whyNot(Ability.LINK));
         this.bench = bench;
         this.link = stoppable ? Optional.empty() : Optional.of(bench.link());
     }

@@ -42,6 +42,11 @@ public interface StoreControl {
 
     Set<Ability> abilities();
 
+    /** The reason that the report gives for a test that needs a missing ability. */
+    default String whyNot(Ability missing) {
+        return "the StoreControl does not offer " + missing;
+    }
+
     /** Stops all servers, so that connections are refused. Data survives. */
     default void stop() {
         throw missing(Ability.STOP);

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.StoreControl.Ability;
 import io.matriarch.conformance.report.NotKept;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Guard;
 import io.matriarch.spi.Lease;
+import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,19 +25,19 @@ interface WatchRules extends Rules {
     /** Whoever hints for longer without a change does so for ever: no test can tell one by it. */
     Duration RESTLESS = Duration.ofSeconds(10);
 
+    /** The watched entries other than the leader key. */
+    List<EntryKind> WATCHED = List.of(EntryKind.CONFIG, EntryKind.FAILOVER, EntryKind.SYNC);
+
     @Test
     default void N1_aChangeOfAWatchedEntryIsToldAtOnce() {
         Client listener = bench().member("b");
-        Client writer = bench().member("a");
+        Client writer = bench().memberWithLongTtl("a");
         listener.read();
         Lease lease = told(listener, "leader taken", writer::take);
-        for (EntryKind kind :
-                new EntryKind[] {EntryKind.CONFIG, EntryKind.FAILOVER, EntryKind.SYNC}) {
-            told(listener, kind + " written", () -> writer.put(kind, "{}"));
-            told(
-                    listener,
-                    kind + " deleted",
-                    () -> writer.delete(kind, io.matriarch.spi.Guard.any()));
+        // A poll can miss a write that is undone at once, so the deletions come after all writes.
+        WATCHED.forEach(kind -> told(listener, kind + " written", () -> writer.put(kind, "{}")));
+        for (EntryKind kind : List.of(EntryKind.SYNC, EntryKind.FAILOVER, EntryKind.CONFIG)) {
+            told(listener, kind + " deleted", () -> writer.delete(kind, Guard.any()));
         }
         told(listener, "leader released", () -> writer.release(lease));
     }
@@ -68,10 +71,13 @@ interface WatchRules extends Rules {
     /** Changes each entry that is watched; whoever mended a watch has mended it for all of them. */
     private static void allToldOfEachKind(List<Client> listeners, Client writer, String when) {
         Lease lease = allTold(listeners, "leader taken " + when, writer::take);
+        WATCHED.forEach(
+                kind ->
+                        allTold(
+                                listeners,
+                                kind + " written " + when,
+                                () -> writer.put(kind, when)));
         allTold(listeners, "leader released " + when, () -> writer.release(lease));
-        for (EntryKind kind : List.of(EntryKind.FAILOVER, EntryKind.SYNC, EntryKind.CONFIG)) {
-            allTold(listeners, kind + " written " + when, () -> writer.put(kind, when));
-        }
     }
 
     private static void settle(Client listener) {
@@ -159,7 +165,7 @@ interface WatchRules extends Rules {
         }
         listeners.forEach(this::awaitAnswer);
         RealTime.pass(bench().timing().loopWait());
-        allToldOfEachKind(listeners, bench().member("a"), "after its connection broke");
+        allToldOfEachKind(listeners, bench().memberWithLongTtl("a"), "after its connection broke");
     }
 
     private void awaitAnswer(Client client) {
@@ -171,7 +177,7 @@ interface WatchRules extends Rules {
     private void assertMissedIsMadeGood(Consumer<Link> breaks, Runnable meanwhile) {
         Link link = bench().link();
         Client listener = bench().member("b", link);
-        Client writer = bench().member("a");
+        Client writer = bench().memberWithLongTtl("a");
         listener.read();
         told(listener, "before", () -> writer.put(EntryKind.CONFIG, "0"));
         breaks.accept(link);
@@ -185,7 +191,7 @@ interface WatchRules extends Rules {
     @SlowRule
     default void N4_aRestartOfTheStoreIsMadeGood() {
         Client listener = bench().member("b");
-        Client writer = bench().member("a");
+        Client writer = bench().memberWithLongTtl("a");
         listener.read();
         told(listener, "before", () -> writer.put(EntryKind.CONFIG, "0"));
         bench().stop();
@@ -215,7 +221,7 @@ interface WatchRules extends Rules {
     default void N6_aConnectionThatFellSilentIsNoticed() {
         Link link = bench().link();
         Client listener = bench().member("b", link);
-        Client writer = bench().member("a");
+        Client writer = bench().memberWithLongTtl("a");
         listener.read();
         listener.touch("{}");
         told(listener, "before", () -> writer.put(EntryKind.CONFIG, "0"));
@@ -240,18 +246,54 @@ interface WatchRules extends Rules {
                 });
     }
 
+    /** A hint may be a second late (N1), so the first rounds can still have that of the acquire. */
     @Test
+    @SlowRule
     default void N5_ownRenewalsAreNotTold() {
         Client holder = bench().member("a");
         holder.take();
-        settle(holder);
-        long before = holder.hints().count();
-        for (int n = 0; n < 3; n++) {
-            holder.prolong();
+        for (int round = 0; round < 3; round++) {
+            long before = holder.hints().count();
+            Deadline end = Deadline.after(Ticker.system(), PROMPT.multipliedBy(5).dividedBy(4));
+            while (!end.passed()) {
+                holder.prolong();
+                RealTime.pass(Duration.ofMillis(100));
+            }
+            if (holder.hints().count() == before) {
+                return;
+            }
         }
-        settle(holder);
-        if (holder.hints().count() != before) {
-            throw new NotKept("the rule is a SHOULD: a member's own renewals notify its listener");
+        throw new NotKept("the rule is a SHOULD: a member's own renewals notify its listener");
+    }
+
+    /** The daemon reads later, or not at all, if a hint names only other kinds. */
+    @Test
+    @SlowRule
+    default void N7_aHintNamesWhatHasChangedOrIsEmpty() {
+        Client listener = bench().member("b");
+        Client writer = bench().memberWithLongTtl("a");
+        listener.read();
+        int named = 0;
+        for (EntryKind kind :
+                List.of(EntryKind.CONFIG, EntryKind.LEADER, EntryKind.FAILOVER, EntryKind.SYNC)) {
+            settle(listener);
+            long before = listener.hints().count();
+            if (kind == EntryKind.LEADER) {
+                writer.take();
+            } else {
+                writer.put(kind, "{}");
+            }
+            if (RealTime.await(
+                    PROMPT.multipliedBy(2), () -> listener.hints().lastCovering(kind) > before)) {
+                named++;
+            } else if (listener.hints().count() > before) {
+                // That there is a hint at all is rule N1.
+                throw new NotKept(
+                        "the rule is a SHOULD: the hints after a change of "
+                                + kind
+                                + " named only other kinds");
+            }
         }
+        bench().evidence().add("hints that covered their change", named, 1);
     }
 }

@@ -36,7 +36,10 @@ interface WriteRules extends Rules {
         versions.add(client.put(EntryKind.SYNC, "other"));
         client.delete(EntryKind.SYNC, Guard.any());
         versions.add(client.put(EntryKind.SYNC, "same"));
-        assertThat(versions).hasSize(4);
+        assertThat(versions)
+                .as(
+                        "versions of four writes: a text, the same again, another, and the first after a deletion")
+                .hasSize(4);
     }
 
     /** What is done to one entry, or to the records of the members, moves no version of another. */

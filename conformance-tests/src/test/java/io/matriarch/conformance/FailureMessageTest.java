@@ -7,7 +7,10 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -15,8 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherFactory;
 
 /** What an author of a plug-in is told when a history in real time breaks a rule. */
 class FailureMessageTest {
@@ -84,7 +91,10 @@ class FailureMessageTest {
                         "W2 fails: expected that an outdated write is refused and changes nothing\n"
                                 + "The contract: A write guarded by an outdated version MUST be"
                                 + " refused and leave the entry as it was.\n")
-                .contains("Refused");
+                .contains(
+                        "Refused",
+                        CallLog.HEADING,
+                        "reader: write(SYNC, '2', if version 1) -> applied, version 3");
     }
 
     private static LauncherDiscoveryRequest histories() {
@@ -98,5 +108,48 @@ class FailureMessageTest {
 
     private static boolean isOfHistories(TestDescriptor test) {
         return test.getDisplayName().contains("_histories_");
+    }
+
+    @Test
+    void theReportGrowsWithEachTest() throws IOException {
+        List<String> drafts = new ArrayList<>();
+        Path report = reports.resolve("broken.md");
+        LauncherFactory.create()
+                .execute(
+                        BrokenStoreKit.with(EntryFault.WRITE_IGNORES_THE_VERSION)
+                                .selectors(
+                                        selectMethod(
+                                                BrokenStoreKit.class,
+                                                "W2_anOutdatedWriteIsRefusedAndChangesNothing"))
+                                .build(),
+                        new TestExecutionListener() {
+                            @Override
+                            public void executionFinished(
+                                    TestIdentifier test, TestExecutionResult result) {
+                                drafts.add(Assertions.contentOf(report.toFile()));
+                            }
+                        });
+
+        assertThat(drafts.get(0))
+                .contains(
+                        "| state | incomplete",
+                        "| W2 | failed |",
+                        "| W3 | not run | 0 of 2 | not reached");
+        assertThat(Files.readString(report))
+                .contains("| W2 | failed |")
+                .doesNotContain("incomplete", "not reached");
+    }
+
+    @Test
+    void noTestStartsAfterTheTimeIsUsedUp() throws IOException {
+        System.setProperty("conformance.minutes", "0");
+        try {
+            assertThat(SuiteRun.failures(histories())).isEmpty();
+        } finally {
+            System.clearProperty("conformance.minutes");
+        }
+
+        assertThat(Files.readString(reports.resolve("broken.md")))
+                .contains("**0 rules passed, 0 failed,", "the run has used up its 0 minutes");
     }
 }

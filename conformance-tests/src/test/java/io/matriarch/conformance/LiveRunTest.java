@@ -102,7 +102,7 @@ class LiveRunTest {
                 .startsWith("Testing section live (" + MemoryDcsProvider.class.getName() + ")")
                 .contains("in namespace /here", "a ttl of 3 s", "without fault injection.")
                 .contains("passed   W5_anOutdatedDeletionIsRefusedAndKeepsTheEntry")
-                .contains("NOT RUN (1, rules O3): not tested: the StoreControl does not offer")
+                .contains("NOT RUN (1, rules O3): not tested: the test needs control of the")
                 .endsWith("2 rules passed, 0 failed, 1 not run" + System.lineSeparator());
         assertThat(Files.readString(reports.resolve("live.md")))
                 .contains(MemoryDcsProvider.class.getName())

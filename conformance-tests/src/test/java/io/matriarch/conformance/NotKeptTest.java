@@ -3,11 +3,16 @@ package io.matriarch.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import io.matriarch.spi.Deadline;
+import io.matriarch.spi.Outcome;
+import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +47,7 @@ class NotKeptTest {
                         selectMethod(StayingRecordsKit.class, "M2_aTouchedRecordOutlivesItsTtl"));
         assertThat(failed).isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("**0 rules passed, 0 failed, 1 not kept, as declared, 51 not run.**")
+                .contains("**0 rules passed, 0 failed, 1 not kept, as declared, 64 not run.**")
                 .contains("| M2 | not kept | 1 of 3 | declared: a member key may outlive");
         assertThat(Files.readString(reports.resolve("broken.json")))
                 .contains("\"notKept\": 1,", "{\"rule\": \"M2\", \"verdict\": \"not kept\"");
@@ -59,7 +64,7 @@ class NotKeptTest {
                                 selectMethod(EarlierRecordsKit.class, members)))
                 .isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("| R1 | not kept | 1 of 2 | declared: member keys may be older");
+                .contains("| R1 | not kept | 1 of 3 | declared: member keys may be older");
         assertThat(run(fault, selectMethod(BrokenStoreKit.class, members)))
                 .containsOnlyKeys(members);
     }
@@ -80,7 +85,7 @@ class NotKeptTest {
                                         "R4_scopesWithACommonPrefixAreApart")))
                 .isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("**1 rules passed, 1 passed in part, 0 failed, 50 not run.**")
+                .contains("**1 rules passed, 1 passed in part, 0 failed, 63 not run.**")
                 .containsPattern("\\| N4 \\| passed in part \\| 1 of \\d \\| .*FORGET_HISTORY")
                 .contains("| R4 | passed | 2 of 2 |  |");
         assertThat(Files.readString(reports.resolve("broken.json")))
@@ -105,8 +110,8 @@ class NotKeptTest {
                         .toArray(DiscoverySelector[]::new);
         assertThat(run(EntryFault.A_TEXT_IS_TRIMMED, selected)).isEmpty();
         assertThat(Files.readString(reports.resolve("faultless.md")))
-                .contains("**0 rules passed, 0 failed, 52 not run.**")
-                .contains("offers none of LINK, STOP and FREEZE");
+                .contains("**0 rules passed, 0 failed, 65 not run.**")
+                .contains("does not offer LINK");
     }
 
     @Test
@@ -170,14 +175,14 @@ class NotKeptTest {
     void aStallAsLongAsALeaseIsNoVerdictOnSnapshots() throws IOException {
         assertThat(
                         run(
-                                Peculiarity.A_RELEASE_TAKES_AS_LONG_AS_A_LEASE,
+                                Peculiarity.A_RELEASE_TAKES_HALF_A_LEASE,
                                 selectMethod(BrokenStoreKit.class, "R1_aSnapshotShowsOneMoment"),
                                 selectMethod(
                                         BrokenStoreKit.class,
                                         "R1_memberRecordsAreOfTheSameMoment")))
                 .isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("| R1 | not run | 0 of 2 | ", "a round took longer than a lease");
+                .contains("| R1 | not run | 0 of 3 | ", "a round took longer than half a lease");
     }
 
     @Test
@@ -313,5 +318,51 @@ class NotKeptTest {
     /** What failed, and why: tests, and classes as a whole. */
     private static Map<String, String> run(Planted planted, DiscoverySelector... selected) {
         return SuiteRun.failures(BrokenStoreKit.with(planted).selectors(selected).build());
+    }
+
+    @Test
+    void aWatchThatPollsIsNotBlamed() throws IOException {
+        assertThat(
+                        run(
+                                Peculiarity.THE_WATCH_POLLS,
+                                selectMethod(
+                                        BrokenStoreKit.class,
+                                        "N1_aChangeOfAWatchedEntryIsToldAtOnce"),
+                                selectMethod(BrokenStoreKit.class, "N5_ownRenewalsAreNotTold"),
+                                selectMethod(
+                                        BrokenStoreKit.class,
+                                        "N7_aHintNamesWhatHasChangedOrIsEmpty")))
+                .isEmpty();
+        assertThat(Files.readString(reports.resolve("broken.md")))
+                .contains("| N5 | passed |", "| N7 | passed |");
+    }
+
+    @Test
+    void aProviderThatCannotBeLoadedAgainIsNotTestedWithAnotherClock() throws IOException {
+        run(
+                EntryFault.A_TEXT_IS_TRIMMED,
+                selectMethod(
+                        BrokenStoreKit.class, "L14_aMemberWhoseClockIsAheadCannotTakeAValidLease"));
+
+        assertThat(Files.readString(reports.resolve("broken.md")))
+                .contains("| L14 | not run |", "override providerFrom()");
+    }
+
+    @Test
+    void aCallThatNeverReturnsIsNoViolationOfO1() {
+        Semaphore never = new Semaphore(0);
+        Call hanging =
+                new Call(
+                        "read",
+                        deadline -> {
+                            never.acquireUninterruptibly();
+                            return Outcome.done();
+                        });
+
+        Ending ending = hanging.by(Deadline.after(Ticker.system(), Duration.ZERO));
+        never.release();
+
+        assertThat(ending.known()).isTrue();
+        assertThat(ending.lateNanos()).isGreaterThan(DeadlineRules.GRACE.toNanos());
     }
 }

@@ -8,16 +8,25 @@ import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.Entry;
+import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Ticker;
 import io.matriarch.spi.Value;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Stores on which a test of the kit comes to no verdict, or to none but one. */
 enum Peculiarity implements Planted {
@@ -65,14 +74,19 @@ enum Peculiarity implements Planted {
                                 return outcome;
                             })),
 
-    /** As if the machine stood still: the lease is gone, and the member's record as well. */
-    A_RELEASE_TAKES_AS_LONG_AS_A_LEASE(
+    /** As if the machine stood still: the lease and the member key are close to their expiry. */
+    A_RELEASE_TAKES_HALF_A_LEASE(
             breaking("R1")
                     .release(
                             (sound, lease, lastStatus, deadline) -> {
-                                RealTime.pass(sound.config().settings().ttl());
-                                return sound.dcs().release(lease, lastStatus, deadline);
+                                Outcome<Outcome.Done> outcome =
+                                        sound.dcs().release(lease, lastStatus, deadline);
+                                RealTime.pass(sound.config().settings().ttl().dividedBy(2));
+                                return outcome;
                             })),
+
+    /** Correct: the watch compares snapshots of the watched entries every 300 ms. */
+    THE_WATCH_POLLS(breaking("N5").at(Peculiarity::polling)),
 
     /** As on an overloaded machine: only one call in twenty is sent before its deadline. */
     MOST_CALLS_TIME_OUT(breaking("D4").client(Peculiarity::overloaded)),
@@ -152,5 +166,29 @@ enum Peculiarity implements Planted {
         return wanted.ttl().compareTo(LARGEST_TTL) > 0
                 ? new DcsSettings(LARGEST_TTL, wanted.loopWait(), wanted.retryTimeout())
                 : wanted;
+    }
+
+    private static Dcs polling(Site site) {
+        Wrapped.Sound sound = site.open(hint -> {});
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(RealTime::daemon);
+        AtomicReference<Map<EntryKind, Entry>> last = new AtomicReference<>(Map.of());
+        Runnable poll =
+                () -> {
+                    Deadline deadline = Deadline.after(Ticker.system(), Duration.ofSeconds(1));
+                    Map<EntryKind, Entry> now =
+                            sound.dcs().read(site.config().scope(), deadline).entries();
+                    if (!last.getAndSet(now).equals(now)) {
+                        site.listener().changed(Set.of());
+                    }
+                };
+        timer.scheduleWithFixedDelay(poll, 300, 300, TimeUnit.MILLISECONDS);
+        return new Wrapped(sound) {
+            @Override
+            public void close() {
+                timer.shutdownNow();
+                super.close();
+            }
+        };
     }
 }

@@ -15,6 +15,7 @@ final class Plants {
                         ValidityFault.values(),
                         SessionFault.values(),
                         EntryFault.values(),
+                        UpdateFault.values(),
                         WatchFault.values())
                 .flatMap(Arrays::stream);
     }

@@ -17,7 +17,10 @@ class ReleasedSubclassTest {
     @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
     void passesTheNewerTestsOrSkipsThem(String release, @TempDir Path directory) throws Exception {
         SqlSample sample = SqlSample.of(release, directory);
-        assertThat(SuiteRun.of(sample.load("SqlConformanceTest"), "(A.|D2|D3|L1|O4|O5)_.*"))
+        assertThat(
+                        SuiteRun.of(
+                                sample.load("SqlConformanceTest"),
+                                "(A.|D[235]|L1|L1[4-8]|M1|N7|O[457]|R[16]|S[78]|W[78])_.*"))
                 .hasSizeGreaterThan(15)
                 .allMatch(
                         test ->

@@ -10,6 +10,7 @@ import io.matriarch.conformance.history.HistoryCheck;
 import io.matriarch.conformance.history.Step;
 import io.matriarch.conformance.property.RandomPlans;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,34 @@ class ShrinkingTest {
             assertThat(failure.excerpt().lines())
                     .hasSizeLessThan(30)
                     .anyMatch(line -> line.startsWith("> "));
+        }
+    }
+
+    @Test
+    void aViolationIsReportedBeforeAnyShrinkingAndNoAttemptExceedsTheBudget() {
+        List<String> events = new ArrayList<>();
+        Campaign.Observer observer =
+                new Campaign.Observer() {
+                    @Override
+                    public void violated(Failure failure) {
+                        events.add(failure.check().rule());
+                    }
+
+                    @Override
+                    public void shrinking() {
+                        events.add("shrinking");
+                    }
+                };
+        try (RandomPlans plans = new RandomPlans(Set.of(Action.DELAY, Action.HEAL))) {
+            Campaign.Result result =
+                    Campaign.run(
+                            new Campaign.Size(1, 12, 4, Duration.ofNanos(50_000)),
+                            plans,
+                            () -> new VirtualWorld(1, HistoryFault.LOST_UPDATE),
+                            observer);
+
+            assertThat(events).containsOnlyOnce("W1", "shrinking").endsWith("shrinking");
+            assertThat(result.failures().values()).allMatch(failure -> failure.tries() == 0);
         }
     }
 }

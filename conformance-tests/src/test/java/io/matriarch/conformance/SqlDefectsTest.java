@@ -52,7 +52,10 @@ class SqlDefectsTest {
                     .as("%s%n%s", this, result.reason())
                     .isEqualTo(must ? Verdict.FAILED : Verdict.NOT_KEPT);
             // The first lines repeat the test's name and the rule, whatever has gone wrong.
-            assertThat(result.reason().replaceFirst(".*\nThe contract: .*", ""))
+            assertThat(
+                            result.reason()
+                                    .replaceFirst(".*\nThe contract: .*", "")
+                                    .split(CallLog.HEADING)[0])
                     .as("%s", this)
                     .contains(defect.failures().get(test));
         }

@@ -8,15 +8,15 @@ import java.util.Set;
  * {@code CONTRACT.md}; the ids below cite it.
  *
  * <p>Calls block until they are answered or their deadline has passed (D1), and may come from
- * several threads; those that concern the lease come from one thread at a time. Every call may
- * throw {@link DcsException}.
+ * several threads; only {@link #acquire}, {@link #renew}, {@link #release} and {@link #reconfigure}
+ * never overlap with each other (S7). Every call may throw {@link DcsException}.
  */
 public interface Dcs extends AutoCloseable {
-    /** What this backend grants. Answers from memory, never blocks. */
+    /** What this backend grants. Answers from memory, never blocks (D5). */
     DcsTraits traits();
 
     /**
-     * One consistent view with versions (R1 to R5).
+     * One consistent view with versions (R1 to R6).
      *
      * @param scope this backend's own scope, or another below the same namespace
      */
@@ -34,13 +34,15 @@ public interface Dcs extends AutoCloseable {
      * nobody took it, it is created again; if it carries my name but another session, it is taken
      * over.
      *
-     * @param seen the latest snapshot
+     * @param seen the latest snapshot that the caller has; it may be outdated or empty (L4)
+     * @param update the entries to write along with the renewal (L15)
      */
     Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline);
 
     /**
      * Gives the lease up: writes {@code lastStatus} first, if given, then deletes the record only
-     * if it is mine (L10, L11). Repeating it is harmless.
+     * if it is mine (L10, L11). Repeating it is harmless, and a refused release should write
+     * nothing (L18).
      */
     Outcome<Outcome.Done> release(Lease lease, Optional<Value> lastStatus, Deadline deadline);
 
@@ -48,14 +50,14 @@ public interface Dcs extends AutoCloseable {
     Outcome<Outcome.Done> touch(MemberEntry me, Deadline deadline);
 
     /**
-     * Writes or, with an empty value, deletes one entry under a guard (W1 to W6).
+     * Writes or, with an empty value, deletes one entry under a guard (W1 to W7).
      *
      * @param kind any kind but {@link EntryKind#LEADER} and {@link EntryKind#MEMBER}
      * @return the new version; for a deletion, a version that no later entry carries
      */
     Outcome<Version> write(EntryKind kind, Optional<Value> value, Guard guard, Deadline deadline);
 
-    /** Deletes everything below the scope's path. */
+    /** Deletes everything below the scope's path (W8). */
     Outcome<Outcome.Done> purge(Deadline deadline);
 
     /** Applies new timing without losing the lease (S3). */

@@ -10,7 +10,8 @@ import java.util.Set;
 @FunctionalInterface
 public interface DcsListener {
     /**
-     * @param hint the kinds that may have changed; empty for "unknown, read everything"
+     * @param hint the kinds that may have changed, including the one that has (N7); empty for
+     *     "unknown, read everything"
      */
     void changed(Set<EntryKind> hint);
 }

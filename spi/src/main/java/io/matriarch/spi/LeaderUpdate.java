@@ -4,8 +4,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a leader writes along with a renewal. A failure to write it never spoils a good renewal
- * (rule L7); a backend skips what the store already holds.
+ * What a leader writes along with a renewal (rule L15). A failure to write it never spoils a good
+ * renewal (rule L7); a backend skips what the store already holds.
  *
  * @param status the status entry, if it should be written
  * @param failsafe the failsafe entry, if it should be written

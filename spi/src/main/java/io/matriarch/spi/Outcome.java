@@ -33,7 +33,7 @@ public sealed interface Outcome<T> {
         }
     }
 
-    /** Why the store said no. */
+    /** Why the DCS refused. Rule O7 lists the reasons that fit each call. */
     enum Refusal {
         /** Another member holds the lease. */
         HELD_BY_OTHER,

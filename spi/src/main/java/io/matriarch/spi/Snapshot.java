@@ -12,6 +12,7 @@ import java.util.TreeMap;
  * @param entries at most one entry of each kind except {@link EntryKind#MEMBER}
  * @param members member name to entry, sorted by name
  * @param sentAt monotonic nanoseconds, on the clock given to the backend, before the read was sent
+ *     (rule R6)
  */
 public record Snapshot(
         Map<EntryKind, Entry> entries, SortedMap<String, Entry> members, long sentAt) {

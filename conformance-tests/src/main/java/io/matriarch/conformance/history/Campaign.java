@@ -1,6 +1,8 @@
 package io.matriarch.conformance.history;
 
 import io.matriarch.spi.DcsTraits;
+import io.matriarch.spi.Deadline;
+import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +25,7 @@ public final class Campaign {
      *
      * @param seed of the first plan; each further plan has the next seed
      * @param together how many run at a time, unless they have faults of all servers
-     * @param shrinking the time for shrinking each failure
+     * @param shrinking the time for shrinking all failures
      */
     public record Size(long seed, int count, int together, Duration shrinking) {}
 
@@ -47,13 +49,28 @@ public final class Campaign {
         /** A planned history has run to its end. */
         default void played(History history) {}
 
-        /** The search for a shorter violation of this check begins. */
-        default void shrinking(HistoryCheck check) {}
+        /** Whether another history may start. */
+        default boolean hasTime() {
+            return true;
+        }
+
+        /** The first violation of a check, as soon as it is known and before it is shrunk. */
+        default void violated(Failure failure) {}
+
+        /** A time limit was exceeded on a slow machine, but not when the history ran again. */
+        default void unconfirmed(Failure failure) {}
+
+        /** The search for shorter violations begins. */
+        default void shrinking() {}
     }
 
     private final Observer observer;
     private final Map<HistoryCheck, Trial> failed = new EnumMap<>(HistoryCheck.class);
     private final Map<Reply.Result, Long> calls = new EnumMap<>(Reply.Result.class);
+
+    /** The first violation of each check that a slow machine can explain. */
+    private final Map<HistoryCheck, Trial> doubtful = new EnumMap<>(HistoryCheck.class);
+
     private int judged;
     private DcsTraits traits = new DcsTraits(Duration.ZERO, Duration.ZERO, false, true, "");
 
@@ -78,26 +95,76 @@ public final class Campaign {
         for (long seed : LongStream.range(size.seed(), size.seed() + size.count()).toArray()) {
             Candidate plan = plans.apply(seed);
             (Trial.mustRunAlone(plan) ? alone : together)
-                    .add(Executors.callable(() -> campaign.add(Trial.run(seed, plan, worlds))));
+                    .add(Executors.callable(() -> campaign.play(seed, plan, worlds)));
         }
         Lanes.all(together, size.together());
         Lanes.all(alone, 1);
-        Map<HistoryCheck, Failure> failures = new EnumMap<>(HistoryCheck.class);
-        campaign.failed.forEach(
-                (check, trial) -> {
-                    observer.shrinking(check);
-                    failures.put(check, new Shrinker(check, trial, size, worlds).shrink());
-                });
-        return new Result(size, campaign.judged, campaign.calls, campaign.traits, failures);
+        campaign.doubtful.forEach((check, trial) -> campaign.confirm(check, trial, worlds));
+        return new Result(
+                size,
+                campaign.judged,
+                campaign.calls,
+                campaign.traits,
+                campaign.shrink(size, worlds));
+    }
+
+    private void play(long seed, Candidate plan, Supplier<World> worlds) {
+        if (hasTime()) {
+            add(Trial.run(seed, plan, worlds));
+        }
+    }
+
+    private synchronized boolean hasTime() {
+        return observer.hasTime();
     }
 
     private synchronized void add(Trial trial) {
         trial.history().ifPresent(this::count);
         for (HistoryCheck check : HistoryCheck.values()) {
-            if (trial.violation(check).isPresent()) {
-                failed.merge(check, trial, BinaryOperator.minBy(easiestToShrink(check)));
+            if (trial.violation(check).isEmpty()) {
+                continue;
+            }
+            if (trial.slowness(check).isEmpty()) {
+                fail(check, trial);
+            } else {
+                doubtful.putIfAbsent(check, trial);
             }
         }
+    }
+
+    private void fail(HistoryCheck check, Trial trial) {
+        if (!failed.containsKey(check)) {
+            observer.violated(trial.failure(check, trial.candidate().plan().size(), 0));
+        }
+        failed.merge(check, trial, BinaryOperator.minBy(easiestToShrink(check)));
+    }
+
+    /** Runs the plan again, this time without other histories beside it. */
+    private void confirm(HistoryCheck check, Trial first, Supplier<World> worlds) {
+        if (failed.containsKey(check)) {
+            return;
+        }
+        Trial second = Trial.run(first.seed(), first.candidate(), worlds);
+        if (second.violation(check).isPresent()) {
+            fail(check, second);
+        } else {
+            observer.unconfirmed(first.failure(check, first.candidate().plan().size(), 0));
+        }
+    }
+
+    private Map<HistoryCheck, Failure> shrink(Size size, Supplier<World> worlds) {
+        Map<HistoryCheck, Failure> failures = new EnumMap<>(HistoryCheck.class);
+        if (!failed.isEmpty()) {
+            observer.shrinking();
+        }
+        Deadline end = Deadline.after(Ticker.system(), size.shrinking());
+        failed.forEach(
+                (check, trial) -> {
+                    Duration share = end.remaining().dividedBy(failed.size() - failures.size());
+                    failures.put(
+                            check, new Shrinker(check, trial, size, worlds).shrink(share, end));
+                });
+        return failures;
     }
 
     private void count(History history) {

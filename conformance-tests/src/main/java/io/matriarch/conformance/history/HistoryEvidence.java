@@ -125,7 +125,7 @@ public final class HistoryEvidence {
             return Optional.empty();
         }
         return Optional.of(
-                "the DCS answered only %d of %d calls on healthy links, so %d histories count, but at least %d are needed; lower historiesTogether() or raise shortTimeout()%s"
+                "the DCS answered only %d of %d calls on healthy links, so %d histories count, but at least %d are needed; run fewer at a time, with the Java option -Dconformance.together=2%s"
                         .formatted(answered, calls, usable, neededHistories, slowness));
     }
 

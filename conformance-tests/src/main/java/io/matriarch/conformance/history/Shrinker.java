@@ -1,7 +1,7 @@
 package io.matriarch.conformance.history;
 
 import io.matriarch.spi.Deadline;
-import io.matriarch.spi.Ticker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -44,33 +44,29 @@ final class Shrinker {
         this.worlds = worlds;
     }
 
-    Failure shrink() {
+    /**
+     * Starts an attempt only if it is expected to end in time.
+     *
+     * @param share no attempt starts after this time
+     * @param end the end of the time for all violations
+     */
+    Failure shrink(Duration share, Deadline end) {
         int original = steps(best);
-        Deadline end = Deadline.after(Ticker.system(), size.shrinking());
+        Deadline lastStart = end.atMost(share);
+        Duration expected = best.took();
         for (int pass = 0; pass == 0 || pass < PASSES && steps(best) > READABLE; pass++) {
             tried.clear();
             for (List<Candidate> batch = nextBatch();
-                    !batch.isEmpty() && !end.passed();
+                    !batch.isEmpty()
+                            && !lastStart.passed()
+                            && end.remaining().compareTo(expected) > 0;
                     batch = nextBatch()) {
+                long start = System.nanoTime();
                 run(batch);
+                expected = Duration.ofNanos(System.nanoTime() - start);
             }
         }
-        Finding found = violation();
-        String slowness =
-                best.history()
-                        .filter(any -> check.hasTimeLimit())
-                        .map(History::slowness)
-                        .orElse("");
-        return new Failure(
-                check,
-                best.seed(),
-                new Finding(found.sentence() + slowness, found.calls()),
-                best.candidate().plan(),
-                original,
-                attempts,
-                best.history()
-                        .map(history -> Excerpt.of(history, found.calls()))
-                        .orElse("  none: the history was aborted"));
+        return best.failure(check, original, attempts);
     }
 
     private static int steps(Trial trial) {

@@ -10,24 +10,34 @@ import java.util.function.Supplier;
  *
  * @param history empty if a client threw when it was opened or closed
  * @param abort what it threw
+ * @param took the real time that it needed
  */
-record Trial(long seed, Candidate candidate, Optional<History> history, Optional<Finding> abort) {
+record Trial(
+        long seed,
+        Candidate candidate,
+        Optional<History> history,
+        Optional<Finding> abort,
+        Duration took) {
     /**
      * An exception that does not come from a client is no verdict on the backend, and is thrown.
      */
     static Trial run(long seed, Candidate candidate, Supplier<World> worlds) {
+        long start = System.nanoTime();
         try (World world = worlds.get()) {
+            History history = Player.play(candidate.plan(), world);
             return new Trial(
                     seed,
                     candidate,
-                    Optional.of(Player.play(candidate.plan(), world)),
-                    Optional.empty());
+                    Optional.of(history),
+                    Optional.empty(),
+                    Duration.ofNanos(System.nanoTime() - start));
         } catch (ClientBroken e) {
             return new Trial(
                     seed,
                     candidate,
                     Optional.empty(),
-                    Optional.of(new Finding(e.getMessage(), List.of())));
+                    Optional.of(new Finding(e.getMessage(), List.of())),
+                    Duration.ofNanos(System.nanoTime() - start));
         } catch (RuntimeException e) {
             throw new IllegalStateException(
                     "could not run the history of seed " + seed + ": " + e, e);
@@ -44,6 +54,29 @@ record Trial(long seed, Candidate candidate, Optional<History> history, Optional
     Optional<Finding> violation(HistoryCheck check) {
         return abort.filter(any -> check == HistoryCheck.KNOWN_ENDINGS)
                 .or(() -> history.flatMap(played -> check.findings(played).stream().findFirst()));
+    }
+
+    /** A remark if a slow machine can explain a violation of this check, or an empty string. */
+    String slowness(HistoryCheck check) {
+        return history.filter(any -> check.hasTimeLimit()).map(History::slowness).orElse("");
+    }
+
+    /**
+     * The violation of this check, with the steps up to it.
+     *
+     * @param original how many steps the plan had before it was shrunk
+     */
+    Failure failure(HistoryCheck check, int original, int attempts) {
+        Finding found = violation(check).orElseThrow();
+        return new Failure(
+                check,
+                seed,
+                new Finding(found.sentence() + slowness(check), found.calls()),
+                upTo(found).plan(),
+                original,
+                attempts,
+                history.map(played -> Excerpt.of(played, found.calls()))
+                        .orElse("  none: the history was aborted"));
     }
 
     /** The plan without the steps that were due after the calls of a violation had ended. */

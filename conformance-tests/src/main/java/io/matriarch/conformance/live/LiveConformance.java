@@ -28,6 +28,13 @@ class LiveConformance extends DcsConformance {
         return store.pluginClass();
     }
 
+    /** The daemon has created the provider in the same way. */
+    @Override
+    protected DcsProvider providerFrom(ClassLoader loader) throws ReflectiveOperationException {
+        return (DcsProvider)
+                loader.loadClass(pluginClass().getName()).getConstructor().newInstance();
+    }
+
     @Override
     protected Section section() {
         return store.section();

@@ -86,6 +86,16 @@ public final class FaultProxy implements AutoCloseable {
         return connections.stream().anyMatch(Connection::isHeld);
     }
 
+    /** Whether {@link #forwardOneRequest} would forward a request. */
+    public boolean hasWaitingRequest() {
+        return weather.hasWaitingRequest();
+    }
+
+    /** Forwards the held request that has waited longest, and keeps holding all others. */
+    public void forwardOneRequest() {
+        weather.releaseOne();
+    }
+
     /** Throws requests away; what the server says of itself arrives. */
     public void dropRequests() {
         weather.set(Fault.REQUESTS_DROPPED, Duration.ZERO);

@@ -1,6 +1,8 @@
 package io.matriarch.conformance.proxy;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -24,6 +26,7 @@ final class Weather {
     private Fault fault = Fault.NONE;
     private Duration delay = Duration.ZERO;
     private boolean over;
+    private final Deque<Object> waiting = new ArrayDeque<>();
 
     synchronized void set(Fault next, Duration replyDelay) {
         fault = next;
@@ -49,11 +52,29 @@ final class Weather {
         return !over;
     }
 
-    /** Returns when held requests may travel on, or the proxy was closed. */
+    /** Returns when this held request may travel on, or the proxy was closed. */
     synchronized void awaitRelease() throws InterruptedException {
-        while ((fault == Fault.REQUESTS_HELD || fault == Fault.OVERTAKING) && !over) {
-            wait();
+        Object request = new Object();
+        waiting.add(request);
+        try {
+            while ((fault == Fault.REQUESTS_HELD || fault == Fault.OVERTAKING)
+                    && !over
+                    && waiting.contains(request)) {
+                wait();
+            }
+        } finally {
+            waiting.remove(request);
         }
+    }
+
+    synchronized boolean hasWaitingRequest() {
+        return !waiting.isEmpty();
+    }
+
+    /** Releases the request that has waited longest, if there is one. */
+    synchronized void releaseOne() {
+        waiting.poll();
+        notifyAll();
     }
 
     /** Lets the time between two trickling bytes pass; true if the next one trickles too. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,14 +18,20 @@ public final class ReportFiles {
      *
      * @throws UncheckedIOException if the folder cannot be written
      */
-    public static void write(Path folder, RunReport report) {
+    public static synchronized void write(Path folder, RunReport report) {
         try {
             Files.createDirectories(folder);
-            Files.writeString(folder.resolve(report.name() + ".json"), json(report));
-            Files.writeString(folder.resolve(report.name() + ".md"), markdown(report));
+            replace(folder.resolve(report.name() + ".json"), json(report));
+            replace(folder.resolve(report.name() + ".md"), markdown(report));
         } catch (IOException e) {
             throw new UncheckedIOException("could not write the report to " + folder, e);
         }
+    }
+
+    /** A process that is killed meanwhile leaves a complete file. */
+    private static void replace(Path file, String text) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + "." + ProcessHandle.current().pid());
+        Files.move(Files.writeString(next, text), file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     static String json(RunReport report) {

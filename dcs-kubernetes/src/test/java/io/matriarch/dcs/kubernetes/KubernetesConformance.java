@@ -73,6 +73,11 @@ abstract class KubernetesConformance extends DcsConformance {
     }
 
     @Override
+    protected DcsProvider providerFrom(ClassLoader loader) throws ReflectiveOperationException {
+        return provider.from(loader);
+    }
+
+    @Override
     protected Section section() {
         return provider.section(cluster.address(0));
     }

@@ -5,11 +5,14 @@ import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.Section;
+import java.lang.reflect.Constructor;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -25,11 +28,55 @@ final class TenantProvider implements DcsProvider {
 
     private final ApiCluster cluster;
     private final boolean endpoints;
-    private final Map<String, Tenant> tenants = new ConcurrentHashMap<>();
+    private final Map<String, Tenant> tenants;
+    private final Function<Surroundings, DcsProvider> backend;
 
     TenantProvider(ApiCluster cluster, boolean endpoints) {
+        this(cluster, endpoints, new ConcurrentHashMap<>(), KubernetesProvider::new);
+    }
+
+    private TenantProvider(
+            ApiCluster cluster,
+            boolean endpoints,
+            Map<String, Tenant> tenants,
+            Function<Surroundings, DcsProvider> backend) {
         this.cluster = cluster;
         this.endpoints = endpoints;
+        this.tenants = tenants;
+        this.backend = backend;
+    }
+
+    /** The same tenants, with the backend's classes from another loader. */
+    TenantProvider from(ClassLoader loader) throws ReflectiveOperationException {
+        Class<?> surroundings = loader.loadClass(Surroundings.class.getName());
+        Class<?> provider = loader.loadClass(KubernetesProvider.class.getName());
+        return new TenantProvider(
+                cluster,
+                endpoints,
+                tenants,
+                around ->
+                        (DcsProvider)
+                                create(
+                                        provider,
+                                        create(
+                                                surroundings,
+                                                around.environment(),
+                                                around.serviceAccount(),
+                                                around.home())));
+    }
+
+    private static Object create(Class<?> type, Object... arguments) {
+        Constructor<?> constructor =
+                Arrays.stream(type.getDeclaredConstructors())
+                        .filter(each -> each.getParameterCount() == arguments.length)
+                        .findAny()
+                        .orElseThrow();
+        constructor.setAccessible(true);
+        try {
+            return constructor.newInstance(arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("could not create " + type.getName(), e);
+        }
     }
 
     /** A section that reaches the API over this address. */
@@ -83,7 +130,7 @@ final class TenantProvider implements DcsProvider {
                 config.section()
                         .with("namespace", tenant.namespace())
                         .with("use_endpoints", endpoints);
-        return new KubernetesProvider(around)
+        return backend.apply(around)
                 .open(
                         new DcsConfig(
                                 config.scope(),
