@@ -48,7 +48,8 @@ interface AvailabilityRules extends Rules {
                         ? servers.serverPids()
                         : List.of();
         assumeTrue(
-                pids.size() >= 3, "not tested: the StoreControl does not offer three LocalServers");
+                pids.size() >= 3,
+                "not tested: the suite does not control three servers on this machine");
         new LeaseHolder(bench(), bench().scope(), bench().section())
                 .survive(
                         "taking 1 s for each fsync",
