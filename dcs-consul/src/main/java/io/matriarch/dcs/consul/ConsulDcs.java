@@ -252,9 +252,12 @@ final class ConsulDcs implements Dcs {
      * would only make a failover wait longer for its expiry.
      */
     private Optional<String> renewedAsLeader() {
-        return member().leader().holds()
-                ? member().session().lasting(settings.loopWait().plus(settings.retryTimeout()))
-                : Optional.empty();
+        // A fenced leader makes no further claim, so only a read shows that it has lost the key.
+        Optional<Stored> leaderKey = memory.last(keys.of(EntryKind.LEADER));
+        return member().session()
+                .lasting(settings.loopWait().plus(settings.retryTimeout()))
+                .filter(id -> member().leader().holds())
+                .filter(id -> leaderKey.filter(key -> key.heldBy(id)).isPresent());
     }
 
     @Override

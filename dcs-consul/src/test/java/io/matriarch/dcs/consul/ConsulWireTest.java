@@ -121,6 +121,7 @@ class ConsulWireTest {
                 Dcs leader =
                         Opened.member(Map.of("host", way.host()), "c", Duration.ofMinutes(5))) {
             Lease lease = acquired(leader);
+            leader.read(Opening.SCOPE, Opening.within(5));
             int before = way.queries("/v1/session/renew").size();
 
             leader.touch(Opening.replica("c", "{}"), Opening.within(5));
@@ -129,6 +130,22 @@ class ConsulWireTest {
 
             leader.release(lease, Optional.empty(), Opening.within(5));
             leader.touch(Opening.replica("c", "{}"), Opening.within(5));
+            assertThat(way.queries("/v1/session/renew")).hasSize(before + 1);
+        }
+    }
+
+    @Test
+    void aTouchRenewsTheSessionOfALeaderThatHasLostItsKey() throws IOException {
+        try (RecordingWay way = new RecordingWay(consul.host(0));
+                Dcs former =
+                        Opened.member(Map.of("host", way.host()), "c", Duration.ofMinutes(5))) {
+            acquired(former);
+            consul.api("DELETE", "/v1/kv/service/batman/leader", "");
+            former.read(Opening.SCOPE, Opening.within(5));
+            int before = way.queries("/v1/session/renew").size();
+
+            former.touch(Opening.replica("c", "{}"), Opening.within(5));
+
             assertThat(way.queries("/v1/session/renew")).hasSize(before + 1);
         }
     }

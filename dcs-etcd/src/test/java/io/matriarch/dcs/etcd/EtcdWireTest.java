@@ -85,6 +85,7 @@ class EtcdWireTest {
     void aTouchRenewsTheLeaseOnlyIfTheMemberIsNotTheLeader() {
         try (Dcs leader = Opened.patientMember(Map.of("hosts", etcd.hosts()), "c")) {
             Lease lease = acquired(leader);
+            leader.read(Opening.SCOPE, Opening.within(5));
             int before = etcd.requests(0, "LeaseKeepAlive");
 
             leader.touch(Opening.replica("c", "{}"), Opening.within(5));
@@ -94,6 +95,21 @@ class EtcdWireTest {
 
             leader.release(lease, Optional.empty(), Opening.within(5));
             leader.touch(Opening.replica("c", "{}"), Opening.within(5));
+            assertThat(etcd.requests(0, "LeaseKeepAlive")).isEqualTo(before + 1);
+        }
+    }
+
+    @Test
+    void aTouchRenewsTheLeaseOfALeaderThatHasLostItsKey() {
+        try (Dcs former = Opened.patientMember(Map.of("hosts", etcd.hosts()), "c")) {
+            acquired(former);
+            former.touch(Opening.replica("c", "{}"), Opening.within(5));
+            etcd.ctl("put", "/service/batman/leader", "b");
+            former.read(Opening.SCOPE, Opening.within(5));
+            int before = etcd.requests(0, "LeaseKeepAlive");
+
+            former.touch(Opening.replica("c", "{}"), Opening.within(5));
+
             assertThat(etcd.requests(0, "LeaseKeepAlive")).isEqualTo(before + 1);
         }
     }

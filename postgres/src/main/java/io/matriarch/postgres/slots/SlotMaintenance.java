@@ -34,7 +34,7 @@ public final class SlotMaintenance {
                     "cannot give each member its own replication slot",
                     "each member now has its own replication slot");
 
-    /** What a plan depends on, apart from the time and the server's slots. */
+    /** A change of one of these needs a new plan at once. Each read of the DCS is a new view. */
     private record Inputs(
             Settings settings,
             ClusterView view,
@@ -55,8 +55,8 @@ public final class SlotMaintenance {
     private Optional<ServerProcess> server = Optional.empty();
 
     /**
-     * Those of the last run, if it found nothing to do on a primary. Its HA loop has up to four
-     * cycles a second, and one query of the slots for each read of the DCS is enough.
+     * The inputs of the last run, if it found nothing to do on a primary. Its HA loop has up to
+     * four cycles a second, and one query of the slots for each read of the DCS is enough.
      */
     private Optional<Inputs> settled = Optional.empty();
 
