@@ -1,5 +1,5 @@
 # A member that uses a PostgreSQL database as its DCS. That database must not be part of the cluster that this member manages.
-# It is meant for a trial on one machine. For more members, change the name, both ports and data_dir.
+# It is meant for a trial on one machine. For more members, change the name, both ports, data_dir and pgpass.
 scope: batman
 name: node1
 sql:
@@ -13,6 +13,7 @@ restapi:
 bootstrap:
   dcs:
     short_ttl: 10
+    # synchronous_mode: true
     postgresql: {use_pg_rewind: true}
   initdb:
     - encoding: UTF8
@@ -21,6 +22,7 @@ bootstrap:
 postgresql:
   listen: 127.0.0.1:5433
   data_dir: /var/lib/postgresql/batman
+  pgpass: /var/lib/postgresql/batman.pgpass
   bin_dir: /usr/lib/postgresql/15/bin
   basebackup: {checkpoint: fast}
   authentication:
