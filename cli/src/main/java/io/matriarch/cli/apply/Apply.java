@@ -66,6 +66,7 @@ public record Apply(
         if (plan.partial) {
             return planAndRun(Renewal.NONE, false);
         }
+        facts.sections().forEach(section -> section.summary().forEach(console::line));
         if (facts.files().caStep() == Renewal.ADD_CA) {
             console.line(
                     "The members trust the old and the new CA. Give all clients this bundle, which is in %s, and then run apply with --switch-ca:"
@@ -93,13 +94,13 @@ public record Apply(
                 console.line(
                         "[%d/%d] %s"
                                 .formatted(i + 1, plan.steps.size(), plan.steps.get(i).title()));
-                runner.run(plan.steps.get(i));
+                plan.steps.get(i).run(runner);
             }
         } catch (StepFailure | RaftAdministration.NotDone e) {
             console.line("Failed: " + e.getMessage());
             console.line(
                     "See \"matriarchctl explain\", fix the cause, and repeat this command to continue."
-                            + (plan.has(Step.Kind.RESUME)
+                            + (plan.has(Step.Resume.class)
                                     ? " Until then, maintenance mode can be on."
                                     : ""));
             return false;

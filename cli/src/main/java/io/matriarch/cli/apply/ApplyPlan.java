@@ -1,12 +1,13 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.Step.Kind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** What {@code apply} is going to do, or why it cannot start. */
@@ -29,28 +30,27 @@ final class ApplyPlan {
         warnings.add(format.formatted(arguments));
     }
 
-    void add(Kind kind, String... targets) {
-        Step step = new Step(kind, List.of(targets));
+    void add(Step step) {
         if (steps.isEmpty() || !steps.get(steps.size() - 1).equals(step)) {
             steps.add(step);
         }
     }
 
     /** Adds a step for the nodes that meet the condition, if there are any. */
-    void addFor(Kind kind, List<Node> nodes, Predicate<Node> condition) {
-        String[] names =
-                nodes.stream().filter(condition).map(Node::name).sorted().toArray(String[]::new);
-        if (names.length > 0) {
-            add(kind, names);
+    void addFor(Function<List<Node>, Step> step, List<Node> nodes, Predicate<Node> condition) {
+        List<Node> chosen =
+                nodes.stream().filter(condition).sorted(Comparator.comparing(Node::name)).toList();
+        if (!chosen.isEmpty()) {
+            add(step.apply(chosen));
         }
     }
 
-    boolean has(Kind... kinds) {
-        return steps.stream().anyMatch(step -> List.of(kinds).contains(step.kind()));
+    boolean has(Class<?>... types) {
+        return steps.stream().anyMatch(step -> List.of(types).contains(step.getClass()));
     }
 
     boolean affectsCluster() {
-        return steps.stream().anyMatch(step -> step.kind() != Kind.WRITE);
+        return steps.stream().anyMatch(step -> !(step instanceof Step.WriteFiles));
     }
 
     List<String> lines(String cluster) {

@@ -23,7 +23,12 @@ record Facts(
         List<HostFacts> formerHosts,
         ClusterFacts cluster,
         Optional<List<String>> staleRoles,
-        List<String> errors) {
+        List<String> errors,
+        List<SectionPlanner> sections) {
+    Facts with(List<SectionPlanner> planners) {
+        return new Facts(files, nodes, formerHosts, cluster, staleRoles, errors, planners);
+    }
+
     /** Whether installing the files would give a daemon a password that its role may not have. */
     boolean needsNewPasswords() {
         return staleRoles

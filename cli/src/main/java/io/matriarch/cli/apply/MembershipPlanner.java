@@ -1,7 +1,6 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.HostFacts.Fact;
-import io.matriarch.cli.apply.Step.Kind;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -50,7 +49,7 @@ final class MembershipPlanner {
             plan.warn(
                     "the members change, so update your load balancer, monitoring and backup tool");
         }
-        facts.lostVoters().forEach(address -> plan.add(Kind.REMOVE_VOTER, address));
+        facts.lostVoters().forEach(address -> plan.add(new Step.RemoveVoter(address)));
         for (Identity node : leaving.stream().filter(it -> !facts.cluster().isUp(it)).toList()) {
             if (node.leads(view)) {
                 plan.warn(
@@ -64,7 +63,7 @@ final class MembershipPlanner {
         joined.stream().filter(node -> !isVoter(node.identity())).forEach(this::addVoter);
         joinWhereFree();
         for (Identity node : List.copyOf(leaving)) {
-            plan.addFor(Kind.WAIT, joined, any -> true);
+            plan.addFor(Step.Wait::new, joined, any -> true);
             checkRemainingMembers(node);
             if (node.leads(view)) {
                 switchOver(node);
@@ -87,7 +86,7 @@ final class MembershipPlanner {
                                                         members.contains(name)
                                                                 == removed.covers(
                                                                         name, term.idOf(name))))
-                .ifPresent(term -> plan.add(Kind.RECORD_REMOVALS));
+                .ifPresent(term -> plan.add(new Step.RecordRemovals()));
     }
 
     private void refuseWhatCannotBeStopped() {
@@ -145,18 +144,22 @@ final class MembershipPlanner {
                     "the leader %s leaves, so it gets no new passwords; switch over first",
                     leader.name());
         }
-        plan.add(Kind.SWITCH_OVER, leader.name());
-        plan.addFor(Kind.WAIT, joined, any -> true);
+        plan.add(new Step.SwitchOver(leader));
+        plan.addFor(Step.Wait::new, joined, any -> true);
     }
 
     /** A host with two addresses appears twice, and so does a copy of a virtual machine. */
     private void leave(Identity node) {
         if (isVoter(node)) {
-            plan.add(Kind.REMOVE_VOTER, node.raft());
+            plan.add(new Step.RemoveVoter(node.raft()));
         }
         facts.leaving().stream()
                 .filter(host -> host.identity().equals(node))
-                .forEach(host -> plan.add(Kind.RETIRE, host.address()));
+                .forEach(
+                        host -> {
+                            facts.sections().forEach(it -> it.beforeRetiring(host, plan));
+                            plan.add(new Step.Retire(host));
+                        });
         leaving.remove(node);
     }
 
@@ -167,8 +170,8 @@ final class MembershipPlanner {
                             old ->
                                     old.name().equals(node.name())
                                             || old.equals(node.host().identity()))) {
-                plan.add(Kind.INSTALL, node.name());
-                plan.add(Kind.START, node.name());
+                plan.add(new Step.Install(List.of(node)));
+                plan.add(new Step.Start(List.of(node)));
                 addVoter(node);
                 joining.remove(node);
                 joined.add(node);
@@ -178,7 +181,7 @@ final class MembershipPlanner {
 
     private void addVoter(Node node) {
         if (facts.files().cluster().usesRaft()) {
-            plan.add(Kind.ADD_VOTER, node.identity().raft());
+            plan.add(new Step.AddVoter(node.identity().raft()));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.HostFacts.Fact;
-import io.matriarch.cli.apply.Step.Kind;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Renewal;
@@ -40,6 +39,7 @@ final class Planner {
         HostChecks checks = new HostChecks(facts, plan, overwrite);
         facts.nodes().forEach(checks::check);
         plan.obstacles.addAll(facts.errors());
+        facts.sections().forEach(section -> section.check(plan));
         if (!overwrite) {
             plan.obstacles.addAll(facts.files().edits());
         }
@@ -62,8 +62,9 @@ final class Planner {
                     "with two Raft voters, there is no failover, and the loss of either one stops all writes; add a witness");
         }
         if (!facts.files().changed().isEmpty()) {
-            plan.add(Kind.WRITE);
+            plan.add(new Step.WriteFiles());
         }
+        facts.sections().forEach(section -> section.beforeMembers(plan));
         if (facts.systemId().isEmpty()) {
             firstStart();
         } else if (facts.cluster().outage().isEmpty()
@@ -72,23 +73,29 @@ final class Planner {
         } else {
             bringBack(facts.cluster().outage().get());
         }
+        if (!plan.partial) {
+            facts.sections().forEach(section -> section.afterMembers(plan));
+        }
     }
 
     private void firstStart() {
+        plan.addFor(Step.Install::new, nodes, Node::needsInstall);
+        plan.addFor(Step.Start::new, nodes, node -> !node.runs() || node.hasOtherSettings());
+        if (facts.sections().stream().anyMatch(SectionPlanner::awaitsRestore)) {
+            return;
+        }
         plan.warn("no member has data, so this creates a new, empty database");
-        plan.addFor(Kind.INSTALL, nodes, Node::needsInstall);
-        plan.addFor(Kind.START, nodes, node -> !node.runs() || node.hasOtherSettings());
         awaitAll();
-        plan.addFor(Kind.CHECK_LOGINS, nodes, node -> !node.spec().witness());
+        plan.addFor(Step.CheckLogins::new, nodes, node -> !node.spec().witness());
     }
 
     /** Stopped daemons, expired certificates or a wrong setting can be the cause of an outage. */
     private void bringBack(String outage) {
         plan.addFor(
-                Kind.INSTALL,
+                Step.Install::new,
                 staying,
                 node -> node.needsMoreThanAddressLists() && !facts.needsNewPasswords());
-        plan.addFor(Kind.START, staying, node -> !node.runs());
+        plan.addFor(Step.Start::new, staying, node -> !node.runs());
         if (!plan.affectsCluster()
                 && !facts.files().changed().containsKey(ClusterConfigs.CTL_PEM)) {
             plan.refuse(
@@ -98,7 +105,7 @@ final class Planner {
                             ? "no password can change now, so put the present ones into cluster.yml"
                             : "see \"matriarchctl explain\", and check that this host reaches the members' REST API and Raft ports");
         }
-        plan.addFor(Kind.WAIT, staying, any -> true);
+        plan.addFor(Step.Wait::new, staying, any -> true);
         plan.warn("%s, so any other change is planned after these steps", outage);
         plan.partial = true;
     }
@@ -111,7 +118,7 @@ final class Planner {
         if (facts.needsNewPasswords()) {
             facts.staleRoles()
                     .ifPresentOrElse(
-                            roles -> plan.add(Kind.SET_PASSWORDS, roles.toArray(String[]::new)),
+                            roles -> plan.add(new Step.SetPasswords(roles)),
                             () ->
                                     plan.refuse(
                                             "the passwords cannot change, because they could not be checked"));
@@ -119,23 +126,23 @@ final class Planner {
         }
         Optional<Node> first = tryAccessRules(view);
         plan.addFor(
-                Kind.INSTALL,
+                Step.Install::new,
                 staying,
                 node -> node.needsMoreThanAddressLists() && !first.equals(Optional.of(node)));
         if (ownPause) {
-            plan.add(Kind.RESUME);
+            plan.add(new Step.Resume());
         }
-        plan.addFor(Kind.START, staying, node -> !node.runs());
+        plan.addFor(Step.Start::new, staying, node -> !node.runs());
         new MembershipPlanner(facts, plan).addSteps();
         // Until now, the old lists have told a repeated run which hosts are leaving.
         plan.addFor(
-                Kind.INSTALL,
+                Step.Install::new,
                 staying,
                 node -> node.needsInstall() && !node.needsMoreThanAddressLists());
         restartDaemons(view, operatorsPause);
         restartPostgres();
         if (facts.files().caStep() == Renewal.SWITCH_CA) {
-            plan.addFor(Kind.DROP_OLD_CA, nodes, any -> true);
+            plan.addFor(Step.DropOldCa::new, nodes, any -> true);
             plan.warn("clients that do not trust the new CA can no longer connect");
         }
         List<String> faults = new ArrayList<>(facts.cluster().faults());
@@ -151,9 +158,9 @@ final class Planner {
                         });
         if (plan.affectsCluster() || !faults.isEmpty()) {
             awaitAll();
-            plan.addFor(Kind.CHECK_LOGINS, nodes, node -> !node.spec().witness());
+            plan.addFor(Step.CheckLogins::new, nodes, node -> !node.spec().witness());
         }
-        if (operatorsPause && plan.has(Kind.START, Kind.RETIRE)) {
+        if (operatorsPause && plan.has(Step.Start.class, Step.Retire.class)) {
             plan.refuse(
                     "maintenance mode is on, so the daemons do not start or stop PostgreSQL; run \"matriarchctl resume\" first");
         }
@@ -186,14 +193,14 @@ final class Planner {
                                                 && node.canLead()
                                                 && !view.isLeader(node.name()))
                         .findFirst();
-        plan.addFor(Kind.INSTALL, standby.stream().toList(), Node::needsMoreThanAddressLists);
-        standby.ifPresent(node -> plan.add(Kind.CHECK_LOGINS, node.name()));
+        plan.addFor(Step.Install::new, standby.stream().toList(), Node::needsMoreThanAddressLists);
+        standby.ifPresent(node -> plan.add(new Step.CheckLogins(List.of(node))));
         return standby;
     }
 
     private void checkProcedure(MaintenanceRun run) {
         String text = "the %s. %s".formatted(run.summary(), run.hint());
-        (plan.has(Kind.RETIRE, Kind.RESTART_DAEMON, Kind.SET_PASSWORDS)
+        (plan.has(Step.Retire.class, Step.RestartDaemon.class, Step.SetPasswords.class)
                         ? plan.obstacles
                         : plan.warnings)
                 .add(text);
@@ -214,11 +221,11 @@ final class Planner {
         }
         awaitAll();
         if (!operatorsPause) {
-            plan.add(Kind.PAUSE);
+            plan.add(new Step.Pause());
         }
-        outdated.forEach(node -> plan.add(Kind.RESTART_DAEMON, node.name()));
+        outdated.forEach(node -> plan.add(new Step.RestartDaemon(node)));
         if (!operatorsPause) {
-            plan.add(Kind.RESUME);
+            plan.add(new Step.Resume());
         }
         plan.warn(
                 "health checks fail while a daemon restarts, so a load balancer can close that member's sessions");
@@ -237,7 +244,7 @@ final class Planner {
         }
         if (!parameters.isEmpty()) {
             awaitAll();
-            plan.add(Kind.RESTART_POSTGRES, parameters.toArray(String[]::new));
+            plan.add(new Step.RestartPostgres(List.copyOf(parameters)));
             if (nodes.stream().filter(Node::canLead).count() < 3
                     || !parameters.containsAll(pending)) {
                 plan.warn(
@@ -253,6 +260,6 @@ final class Planner {
     }
 
     private void awaitAll() {
-        plan.addFor(Kind.WAIT, nodes, any -> true);
+        plan.addFor(Step.Wait::new, nodes, any -> true);
     }
 }

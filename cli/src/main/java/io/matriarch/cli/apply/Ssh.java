@@ -38,14 +38,27 @@ record Ssh(List<String> options, Path configDir, Duration timeout) {
             "sh -c '[ $(id -u) = 0 ] && exec sh || exec sudo -n sh'";
     private static final Pattern FACT = Pattern.compile("(?m)^fact (\\w+) (\\S*)$");
 
+    /** For a function that can take longer, such as a backup. */
+    Ssh withTimeout(Duration longer) {
+        return new Ssh(options, configDir, longer);
+    }
+
     /**
      * @return the facts that the function has reported
      * @throws StepFailure unless the function has succeeded
      */
     Map<String, String> call(String host, String function, List<String> arguments) {
+        return call(host, List.of(), function, arguments);
+    }
+
+    /**
+     * @param scripts resources with more functions, which are read after {@code host.sh}
+     */
+    Map<String, String> call(
+            String host, List<String> scripts, String function, List<String> arguments) {
         String output;
         try {
-            output = run(host, script(function, arguments));
+            output = run(host, script(scripts, function, arguments));
         } catch (IOException | CompletionException e) {
             String reason =
                     e.getCause() instanceof TimeoutException
@@ -68,13 +81,18 @@ record Ssh(List<String> options, Path configDir, Duration timeout) {
     }
 
     /** In braces, so that a call that arrives in part does not run. */
-    String script(String function, List<String> arguments) throws IOException {
-        try (InputStream functions = Ssh.class.getResourceAsStream("host.sh")) {
-            return new String(functions.readAllBytes(), StandardCharsets.UTF_8)
-                    + Stream.concat(Stream.of(configDir.toString(), function), arguments.stream())
-                            .map(word -> "'" + word.replace("'", "'\\''") + "'")
-                            .collect(Collectors.joining(" ", "{ main ", "; exit; } </dev/null\n"));
+    private String script(List<String> scripts, String function, List<String> arguments)
+            throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String name : Stream.concat(Stream.of("host.sh"), scripts.stream()).toList()) {
+            try (InputStream functions = Ssh.class.getResourceAsStream(name)) {
+                text.append(new String(functions.readAllBytes(), StandardCharsets.UTF_8));
+            }
         }
+        return text
+                + Stream.concat(Stream.of(configDir.toString(), function), arguments.stream())
+                        .map(word -> "'" + word.replace("'", "'\\''") + "'")
+                        .collect(Collectors.joining(" ", "{ main ", "; exit; } </dev/null\n"));
     }
 
     private String run(String host, String script) throws IOException {

@@ -1,45 +1,216 @@
 package io.matriarch.cli.apply;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * One step of a plan. Each step is safe to interrupt, because the next plan is made from new facts.
- *
- * @param targets the names of nodes, unless the kind says otherwise
+ * The steps for the members are here; the sections of {@code cluster.yml} have their own.
  */
-record Step(Kind kind, List<String> targets) {
-    enum Kind {
-        WRITE("update the files in the cluster's directory"),
-        /** Targets are roles. */
-        SET_PASSWORDS("change the password of %s in PostgreSQL"),
-        INSTALL("install the files on %s, and reload if needed"),
-        START("start %s"),
-        WAIT("wait for a healthy cluster with %s"),
-        /** The target is a Raft address. */
-        ADD_VOTER("add the Raft voter %s"),
-        /** The target is a Raft address. */
-        REMOVE_VOTER("remove the Raft voter %s"),
-        SWITCH_OVER("switch over from %s; writes fail during the switchover"),
-        /** The target is a host. */
-        RETIRE("stop and disable the daemon on %s; its data is kept"),
-        RECORD_REMOVALS("update removed_members in the dynamic configuration"),
-        PAUSE("turn on maintenance mode, so that PostgreSQL keeps running"),
-        RESTART_DAEMON("restart the daemon of %s"),
-        RESUME("turn off the maintenance mode that apply has turned on"),
-        /** Targets are parameters. */
-        RESTART_POSTGRES(
-                "if a restart is pending for %s, run a rolling restart; writes fail during its switchover"),
-        DROP_OLD_CA("stop trusting the old CA on %s"),
-        CHECK_LOGINS("check that the members can log in to %s");
+interface Step {
+    /** The line in the plan. It has no secret. */
+    String title();
 
-        private final String title;
+    /**
+     * @throws StepFailure if the step has failed, or what it relies on is no longer true
+     */
+    void run(StepRunner runner) throws InterruptedException;
 
-        Kind(String title) {
-            this.title = title;
+    static String names(List<Node> nodes) {
+        return nodes.stream().map(Node::name).collect(Collectors.joining(", "));
+    }
+
+    record WriteFiles() implements Step {
+        @Override
+        public String title() {
+            return "update the files in the cluster's directory";
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            runner.directory().update(runner.facts().files());
         }
     }
 
-    String title() {
-        return kind.title.formatted(String.join(", ", targets));
+    record SetPasswords(List<String> roles) implements Step {
+        @Override
+        public String title() {
+            return "change the password of %s in PostgreSQL".formatted(String.join(", ", roles));
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.setPasswords(roles);
+        }
+    }
+
+    record Install(List<Node> nodes) implements Step {
+        @Override
+        public String title() {
+            return "install the files on %s, and reload if needed".formatted(names(nodes));
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.install(nodes);
+        }
+    }
+
+    record Start(List<Node> nodes) implements Step {
+        @Override
+        public String title() {
+            return "start " + names(nodes);
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            runner.call(nodes, "start");
+        }
+    }
+
+    record Wait(List<Node> nodes) implements Step {
+        @Override
+        public String title() {
+            return "wait for a healthy cluster with " + names(nodes);
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.awaitHealthy(nodes);
+        }
+    }
+
+    record AddVoter(String raftAddress) implements Step {
+        @Override
+        public String title() {
+            return "add the Raft voter " + raftAddress;
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.changeVoters(raft -> raft.add(raftAddress));
+        }
+    }
+
+    record RemoveVoter(String raftAddress) implements Step {
+        @Override
+        public String title() {
+            return "remove the Raft voter " + raftAddress;
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.changeVoters(raft -> raft.remove(raftAddress));
+        }
+    }
+
+    record SwitchOver(Identity leader) implements Step {
+        @Override
+        public String title() {
+            return "switch over from %s; writes fail during the switchover"
+                    .formatted(leader.name());
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.switchOver(leader.name());
+        }
+    }
+
+    record Retire(HostFacts host) implements Step {
+        @Override
+        public String title() {
+            return "stop and disable the daemon on %s; its data is kept".formatted(host.address());
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.retire(host);
+        }
+    }
+
+    record RecordRemovals() implements Step {
+        @Override
+        public String title() {
+            return "update removed_members in the dynamic configuration";
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.await(runner::recordRemovals);
+        }
+    }
+
+    record Pause() implements Step {
+        @Override
+        public String title() {
+            return "turn on maintenance mode, so that PostgreSQL keeps running";
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.pause();
+        }
+    }
+
+    record RestartDaemon(Node node) implements Step {
+        @Override
+        public String title() {
+            return "restart the daemon of " + node.name();
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.restartDaemon(node);
+        }
+    }
+
+    record Resume() implements Step {
+        @Override
+        public String title() {
+            return "turn off the maintenance mode that apply has turned on";
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.resume();
+        }
+    }
+
+    record RestartPostgres(List<String> parameters) implements Step {
+        @Override
+        public String title() {
+            return "if a restart is pending for %s, run a rolling restart; writes fail during its switchover"
+                    .formatted(String.join(", ", parameters));
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.restartPostgres(parameters);
+        }
+    }
+
+    record DropOldCa(List<Node> nodes) implements Step {
+        @Override
+        public String title() {
+            return "stop trusting the old CA on " + names(nodes);
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.dropOldCa();
+        }
+    }
+
+    record CheckLogins(List<Node> servers) implements Step {
+        @Override
+        public String title() {
+            return "check that the members can log in to " + names(servers);
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.checkLogins(servers);
+        }
     }
 }

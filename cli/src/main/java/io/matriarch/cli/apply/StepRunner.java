@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,45 +56,33 @@ record StepRunner(
     /** A standby needs a moment to replay a new password. */
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
 
-    void run(Step step) throws InterruptedException {
-        List<String> targets = step.targets();
-        List<Node> nodes =
-                facts.nodes().stream().filter(it -> targets.contains(it.name())).toList();
-        switch (step.kind()) {
-            case WRITE -> directory.update(facts.files());
-            case SET_PASSWORDS ->
-                    RolePasswords.of(ssh, facts, Optional.of(view()))
-                            .orElseThrow(() -> new StepFailure("the cluster has no leader"))
-                            .set(targets);
-            case INSTALL -> install(nodes);
-            case START -> call(nodes, "start");
-            case WAIT -> awaitHealthy(nodes);
-            case ADD_VOTER -> changeVoters(() -> client.raft().add(targets.get(0)));
-            case REMOVE_VOTER -> changeVoters(() -> client.raft().remove(targets.get(0)));
-            case SWITCH_OVER -> switchOver(targets.get(0));
-            case RETIRE -> retire(targets.get(0));
-            case RECORD_REMOVALS -> await(this::recordRemovals);
-            case PAUSE -> {
-                call(facts.nodes(), "mark", PAUSE_MARKER);
-                pause(true);
-            }
-            case RESTART_DAEMON -> restartDaemon(nodes);
-            case RESUME -> {
-                pause(false);
-                call(facts.nodes(), "unmark", PAUSE_MARKER);
-            }
-            case RESTART_POSTGRES -> restartPostgres(targets);
-            case DROP_OLD_CA -> dropOldCa();
-            case CHECK_LOGINS -> await(LOGIN_TIMEOUT, view -> rejectedLogin(view, targets));
-        }
+    void setPasswords(List<String> roles) throws InterruptedException {
+        RolePasswords.of(ssh, facts, Optional.of(view()))
+                .orElseThrow(() -> new StepFailure("the cluster has no leader"))
+                .set(roles);
+    }
+
+    void pause() throws InterruptedException {
+        call(facts.nodes(), "mark", PAUSE_MARKER);
+        pause(true);
+    }
+
+    void resume() throws InterruptedException {
+        pause(false);
+        call(facts.nodes(), "unmark", PAUSE_MARKER);
+    }
+
+    void checkLogins(List<Node> servers) throws InterruptedException {
+        List<String> names = servers.stream().map(Node::name).toList();
+        await(LOGIN_TIMEOUT, view -> rejectedLogin(view, names));
     }
 
     /** Retries, because a daemon opens its Raft port only some time after it has started. */
-    private void changeVoters(Runnable change) throws InterruptedException {
+    void changeVoters(Consumer<RaftAdministration> change) throws InterruptedException {
         await(
                 view -> {
                     try {
-                        change.run();
+                        change.accept(client.raft());
                         return Optional.empty();
                     } catch (RaftAdministration.NotDone e) {
                         return Optional.of(e.getMessage());
@@ -126,11 +115,11 @@ record StepRunner(
                 .flatMap(member -> members(facts.nodes()).stream().filter(it -> it.is(member)));
     }
 
-    private void call(List<Node> nodes, String function, String... arguments) {
+    void call(List<Node> nodes, String function, String... arguments) {
         AtOnce.ask(nodes, node -> ssh.call(node.spec().host(), function, List.of(arguments)));
     }
 
-    private void install(List<Node> nodes) throws InterruptedException {
+    void install(List<Node> nodes) throws InterruptedException {
         AtOnce.ask(
                 nodes,
                 node ->
@@ -182,7 +171,7 @@ record StepRunner(
     }
 
     /** The directory comes last, because it tells a repeated run that this step is due. */
-    private void dropOldCa() throws InterruptedException {
+    void dropOldCa() throws InterruptedException {
         awaitReload(facts.nodes());
         ClusterFiles files = directory.render(facts.files().cluster(), Renewal.DROP_OLD_CA);
         AtOnce.ask(facts.nodes(), node -> upload(node, files, "reload", ""));
@@ -190,7 +179,7 @@ record StepRunner(
         directory.update(files);
     }
 
-    private void switchOver(String leader) throws InterruptedException {
+    void switchOver(String leader) throws InterruptedException {
         Map<String, Object> request = Map.of("leader", leader);
         // Only the dry run is repeated, because each attempt can interrupt writes.
         ClusterView ready =
@@ -208,23 +197,18 @@ record StepRunner(
         }
     }
 
-    private void retire(String address) throws InterruptedException {
-        Identity node =
-                facts.hosts()
-                        .filter(it -> it.address().equals(address))
-                        .findFirst()
-                        .orElseThrow()
-                        .identity();
+    void retire(HostFacts host) throws InterruptedException {
+        Identity node = host.identity();
         ClusterView view = view();
         if (node.leads(view) && !facts.leaderHasLostItsAddress()
                 || ClusterSettings.of(view).pause()) {
             throw new StepFailure(
                     node.name() + " has become the leader, or maintenance mode was turned on");
         }
-        ssh.call(address, "retire", List.of());
+        ssh.call(host.address(), "retire", List.of());
     }
 
-    private Optional<String> recordRemovals(ClusterView view) {
+    Optional<String> recordRemovals(ClusterView view) {
         Optional<Term> term = view.leaderMember().flatMap(Member::term);
         if (term.isEmpty()) {
             return Optional.of("the cluster has no leader");
@@ -251,7 +235,7 @@ record StepRunner(
                                 .findFirst());
     }
 
-    private void restartDaemon(List<Node> node) throws InterruptedException {
+    void restartDaemon(Node node) throws InterruptedException {
         await(
                 view ->
                         Optional.of("a member is not in maintenance mode")
@@ -259,11 +243,11 @@ record StepRunner(
                                         any ->
                                                 !view.members().values().stream()
                                                         .allMatch(Member::pause)));
-        call(node, "start");
+        call(List.of(node), "start");
         awaitHealthy(facts.nodes());
     }
 
-    private void restartPostgres(List<String> parameters) throws InterruptedException {
+    void restartPostgres(List<String> parameters) throws InterruptedException {
         ClusterView view = view();
         RollingRestart restart =
                 new RollingRestart(surroundings, client.session, true, ssh.timeout());
@@ -284,7 +268,7 @@ record StepRunner(
     }
 
     /** Asks a member of {@code cluster.yml}, because one that leaves can have an old password. */
-    private Optional<String> toAnyMember(
+    Optional<String> toAnyMember(
             String method, String path, Map<String, Object> body, ClusterView view) {
         return registered(view)
                 .findFirst()
@@ -296,7 +280,7 @@ record StepRunner(
         return nodes.stream().map(Node::identity).filter(it -> !it.isWitness()).toList();
     }
 
-    private void awaitHealthy(List<Node> nodes) throws InterruptedException {
+    void awaitHealthy(List<Node> nodes) throws InterruptedException {
         await(
                 view ->
                         client.problem(
@@ -305,17 +289,17 @@ record StepRunner(
                                 facts.cluster().outage().isEmpty()));
     }
 
-    private ClusterView view() throws InterruptedException {
+    ClusterView view() throws InterruptedException {
         return await(view -> Optional.empty());
     }
 
-    private ClusterView await(Function<ClusterView, Optional<String>> obstacle)
+    ClusterView await(Function<ClusterView, Optional<String>> obstacle)
             throws InterruptedException {
         return await(ssh.timeout(), obstacle);
     }
 
     /** Polls until there is no obstacle. The time does not count while a base backup grows. */
-    private ClusterView await(Duration limit, Function<ClusterView, Optional<String>> obstacle)
+    ClusterView await(Duration limit, Function<ClusterView, Optional<String>> obstacle)
             throws InterruptedException {
         Poller poller = new Poller(surroundings.nap(), limit);
         long reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
@@ -351,7 +335,7 @@ record StepRunner(
         throw new StepFailure("gave up after %d s: %s".formatted(limit.toSeconds(), reason));
     }
 
-    private void report(String text) {
+    void report(String text) {
         surroundings.console().line("      " + text);
     }
 }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -33,12 +34,16 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
 
     private static final String DATA_DIR = "postgresql.data_dir";
 
+    /** The survey of each section, in the order of their steps. */
+    private static final List<BiFunction<Ssh, Facts, SectionPlanner>> SECTIONS = List.of();
+
     Facts take() throws InterruptedException {
         List<Node> nodes = AtOnce.ask(files.cluster().nodes(), this::inspect);
         ClusterFacts cluster = cluster(nodes);
         List<HostFacts> former =
                 AtOnce.ask(formerHosts(nodes, cluster), host -> inspect(host, List.of("", "")));
-        Facts facts = new Facts(files, nodes, former, cluster, Optional.empty(), List.of());
+        Facts facts =
+                new Facts(files, nodes, former, cluster, Optional.empty(), List.of(), List.of());
         List<String> errors = new ArrayList<>();
         Optional<List<String>> stale = Optional.empty();
         try {
@@ -53,7 +58,8 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
                 && nodes.stream().anyMatch(node -> node.stays() && node.changesDcs())) {
             dcsError(facts.systemId()).ifPresent(errors::add);
         }
-        return new Facts(files, nodes, former, cluster, stale, errors);
+        Facts ofMembers = new Facts(files, nodes, former, cluster, stale, errors, List.of());
+        return ofMembers.with(AtOnce.ask(SECTIONS, survey -> survey.apply(ssh, ofMembers)));
     }
 
     private Node inspect(ClusterNode spec) {

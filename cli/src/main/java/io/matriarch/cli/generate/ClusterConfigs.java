@@ -52,8 +52,10 @@ public record ClusterConfigs(ClusterSpec cluster) {
         config.put("restapi", restapi);
         config.put("ctl", ctl(ca, pem));
         config.put("postgresql", postgresql(node, ca, pem));
-        return DynamicConfig.patch(
-                DynamicConfig.patch(config, cluster.settings()), node.settings());
+        return Stream.concat(
+                        cluster.sections().stream().map(it -> it.settings(cluster, node)),
+                        Stream.of(cluster.settings(), node.settings()))
+                .reduce(config, DynamicConfig::patch);
     }
 
     /** The operator's configuration, whose TLS files are in this directory. */

@@ -69,7 +69,8 @@ public final class ClusterDirectory {
         }
         try {
             Map<String, String> files =
-                    render(cluster, CaFiles.create(cluster.name(), now), true).changed();
+                    render(cluster, CaFiles.create(cluster.name(), now), Renewal.CERTIFICATES)
+                            .changed();
             files.put(ClusterSpecFile.NAME, ClusterSpecFile.text(cluster));
             PrivateFiles.create(directory, files);
         } catch (IOException | GeneralSecurityException e) {
@@ -100,10 +101,7 @@ public final class ClusterDirectory {
      */
     public ClusterFiles render(ClusterSpec cluster, Renewal renewal) {
         try {
-            return render(
-                    cluster,
-                    readCa(cluster).after(renewal, cluster.name(), now),
-                    renewal == Renewal.CERTIFICATES);
+            return render(cluster, readCa(cluster).after(renewal, cluster.name(), now), renewal);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw failure("read the files", e);
         }
@@ -216,8 +214,9 @@ public final class ClusterDirectory {
         return ca;
     }
 
-    private ClusterFiles render(ClusterSpec cluster, CaFiles ca, boolean renew)
+    private ClusterFiles render(ClusterSpec cluster, CaFiles ca, Renewal renewal)
             throws GeneralSecurityException, IOException {
+        boolean renew = renewal == Renewal.CERTIFICATES;
         ClusterConfigs configs = new ClusterConfigs(cluster);
         Map<String, String> files = new LinkedHashMap<>();
         ca.changes().forEach(change -> files.put(change.getKey(), change.getValue()));
@@ -236,6 +235,10 @@ public final class ClusterDirectory {
                     ClusterFiles.path(node, ClusterConfigs.CA_CERTIFICATE),
                     CertificateAuthority.pem(ca.trusted()));
             files.put(ClusterFiles.path(node, INSTALLER), installer(cluster, node));
+        }
+        for (Section section : cluster.sections()) {
+            files.putAll(
+                    section.files(new Section.Inputs(cluster, directory, now, expiry, renewal)));
         }
         Map<String, String> current = new HashMap<>();
         for (String name : files.keySet()) {
@@ -278,6 +281,7 @@ public final class ClusterDirectory {
         Set<String> hosts = new LinkedHashSet<>(List.of(node.host()));
         if (!node.witness()) {
             hosts.addAll(cluster.clientHosts());
+            cluster.sections().forEach(section -> hosts.addAll(section.clientHosts()));
             // The daemon connects to this name if PostgreSQL listens on all addresses.
             hosts.add("localhost");
         }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -24,7 +25,8 @@ public record ClusterSpec(
         List<String> clientHosts,
         Path configDir,
         String dcs,
-        Map<String, Object> settings) {
+        Map<String, Object> settings,
+        List<Section> sections) {
     /** The section of embedded Raft. */
     public static final String RAFT = "raft";
 
@@ -47,6 +49,17 @@ public record ClusterSpec(
             }
         }
         checkNodes(nodes, dcs);
+    }
+
+    /** A cluster without optional sections. */
+    public ClusterSpec(
+            String name,
+            List<ClusterNode> nodes,
+            List<String> clientHosts,
+            Path configDir,
+            String dcs,
+            Map<String, Object> settings) {
+        this(name, nodes, clientHosts, configDir, dcs, settings, List.of());
     }
 
     private static void checkNodes(List<ClusterNode> nodes, String dcs) {
@@ -90,13 +103,25 @@ public record ClusterSpec(
 
     public ClusterSpec with(ClusterNode node) {
         List<ClusterNode> all = Stream.concat(nodes.stream(), Stream.of(node)).toList();
-        return new ClusterSpec(name, all, clientHosts, configDir, dcs, settings);
+        return new ClusterSpec(name, all, clientHosts, configDir, dcs, settings).with(sections);
+    }
+
+    /** Replaces the sections, and checks them. */
+    public ClusterSpec with(List<Section> replacement) {
+        ClusterSpec cluster =
+                new ClusterSpec(name, nodes, clientHosts, configDir, dcs, settings, replacement);
+        replacement.forEach(section -> section.check(cluster));
+        return cluster;
+    }
+
+    public <T extends Section> Optional<T> section(Class<T> type) {
+        return sections.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
     /** Adds new random passwords and the settings of a new cluster. Existing settings win. */
     public ClusterSpec withDefaults(boolean synchronous) {
         Map<String, Object> all =
                 DynamicConfig.patch(ClusterDefaults.of(this, synchronous), settings);
-        return new ClusterSpec(name, nodes, clientHosts, configDir, dcs, all);
+        return new ClusterSpec(name, nodes, clientHosts, configDir, dcs, all, sections);
     }
 }

@@ -1,7 +1,5 @@
 package io.matriarch.cli.generate;
 
-import io.matriarch.cli.terminal.CtlError;
-import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.Places;
@@ -11,9 +9,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The format of {@code cluster.yml}, which operators edit. */
@@ -25,6 +24,9 @@ final class ClusterSpecFile {
             # The source of the members' files. After a change, run "matriarchctl apply" on this directory.
             # "bootstrap" counts only for the first start. After that, use "matriarchctl edit-config".
             """;
+
+    /** Reads each optional section from the top level of the file, by its key. */
+    private static final Map<String, Function<Fields, Section>> SECTIONS = new TreeMap<>(Map.of());
 
     private final Places places;
     private final List<Problem> problems = new ArrayList<>();
@@ -45,7 +47,10 @@ final class ClusterSpecFile {
                                 "client_hosts", cluster.clientHosts(),
                                 "config_dir", cluster.configDir().toString(),
                                 "dcs", cluster.dcs(),
-                                "settings", cluster.settings()));
+                                "settings", cluster.settings()))
+                + cluster.sections().stream()
+                        .map(section -> YamlText.block(section.document()))
+                        .collect(Collectors.joining());
     }
 
     private static Map<String, Object> document(ClusterNode node) {
@@ -82,24 +87,33 @@ final class ClusterSpecFile {
 
     private ClusterSpec cluster(Map<String, Object> document) {
         Fields fields =
-                new Fields("", document, "cluster members client_hosts config_dir dcs settings");
+                new Fields(places, problems, "", "", document)
+                        .allowing(
+                                "cluster members client_hosts config_dir dcs settings "
+                                        + String.join(" ", SECTIONS.keySet()));
         List<?> members = fields.required("members", List.class);
         List<?> clientHosts = fields.optional("client_hosts", List.class).orElse(List.of());
         return new ClusterSpec(
-                fields.required("cluster", String.class),
-                members.stream().map(this::node).toList(),
-                clientHosts.stream().map(String::valueOf).toList(),
-                Path.of(fields.required("config_dir", String.class)),
-                fields.required("dcs", String.class),
-                Json.keyed(fields.required("settings", Map.class)));
+                        fields.required("cluster", String.class),
+                        members.stream().map(entry -> node(fields, entry)).toList(),
+                        clientHosts.stream().map(String::valueOf).toList(),
+                        Path.of(fields.required("config_dir", String.class)),
+                        fields.required("dcs", String.class),
+                        Json.keyed(fields.required("settings", Map.class)))
+                .with(
+                        SECTIONS.keySet().stream()
+                                .filter(key -> document.get(key) != null)
+                                .map(key -> SECTIONS.get(key).apply(fields))
+                                .toList());
     }
 
-    private ClusterNode node(Object entry) {
+    private static ClusterNode node(Fields file, Object entry) {
+        Map<String, Object> values = entry instanceof Map<?, ?> map ? Json.keyed(map) : Map.of();
+        Object name = values.getOrDefault("name", values.getOrDefault("host", "without a name"));
         Fields fields =
-                new Fields(
-                        "members.",
-                        entry instanceof Map<?, ?> map ? Json.keyed(map) : Map.of(),
-                        "name host site witness postgres_port rest_port raft_port settings");
+                file.nested("members", "member " + name, values)
+                        .allowing(
+                                "name host site witness postgres_port rest_port raft_port settings");
         ClusterNode.Ports usual = ClusterNode.Ports.DEFAULT;
         return new ClusterNode(
                 fields.required("name", String.class),
@@ -111,69 +125,5 @@ final class ClusterSpecFile {
                         fields.optional("rest_port", Integer.class).orElse(usual.rest()),
                         fields.optional("raft_port", Integer.class).orElse(usual.raft())),
                 Json.keyed(fields.optional("settings", Map.class).orElse(Map.of())));
-    }
-
-    /** The top level of the file, or one member. */
-    private final class Fields {
-        private static final Map<Class<?>, String> TYPES =
-                Map.of(
-                        String.class,
-                        "text",
-                        Integer.class,
-                        "a number",
-                        Boolean.class,
-                        "true or false",
-                        List.class,
-                        "a list",
-                        Map.class,
-                        "a mapping");
-
-        private final Map<String, Object> values;
-        private final String owner;
-
-        Fields(String prefix, Map<String, Object> values, String keys) {
-            this.values = values;
-            this.owner =
-                    prefix.isEmpty()
-                            ? ""
-                            : " of member "
-                                    + values.getOrDefault(
-                                            "name", values.getOrDefault("host", "without a name"));
-            List<String> known = List.of(keys.split(" "));
-            for (String key : values.keySet()) {
-                if (!known.contains(key)) {
-                    String hint =
-                            Suggestion.of(key, known)
-                                    .orElse(
-                                            " A member's configuration belongs under \"settings\".");
-                    problems.add(
-                            new Problem(
-                                    Problem.Grade.UNKNOWN,
-                                    key,
-                                    prefix + key + ": unknown key." + hint,
-                                    places.of(prefix + key)));
-                }
-            }
-        }
-
-        <T> Optional<T> optional(String key, Class<T> type) {
-            if (values.get(key) != null && !type.isInstance(values.get(key))) {
-                throw error(key, "must be " + TYPES.get(type));
-            }
-            return Optional.ofNullable(type.cast(values.get(key)));
-        }
-
-        <T> T required(String key, Class<T> type) {
-            return optional(key, type).orElseThrow(() -> error(key, "is missing"));
-        }
-
-        private CtlError error(String key, String reason) {
-            return new CtlError(
-                    "Could not read %s: \"%s\"%s %s"
-                                    .formatted(places.otherwise(), key, owner, reason)
-                            + problems.stream()
-                                    .map(it -> "\n  " + it)
-                                    .collect(Collectors.joining()));
-        }
     }
 }

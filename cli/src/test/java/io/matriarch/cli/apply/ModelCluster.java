@@ -115,7 +115,8 @@ final class ModelCluster {
         ClusterFacts cluster = isAvailable() ? cluster() : ClusterFacts.unavailable("no quorum");
         List<HostFacts> former =
                 Survey.formerHosts(wanted, cluster).stream().map(this::host).toList();
-        return new Facts(files, wanted, former, cluster, Optional.of(staleRoles), List.of());
+        return new Facts(
+                files, wanted, former, cluster, Optional.of(staleRoles), List.of(), List.of());
     }
 
     private ClusterFacts cluster() {
@@ -153,27 +154,29 @@ final class ModelCluster {
     }
 
     void run(Step step, Facts facts) {
-        List<Node> nodes =
-                facts.nodes().stream().filter(it -> step.targets().contains(it.name())).toList();
-        switch (step.kind()) {
-            case WRITE -> directory.update(facts.files());
-            case INSTALL -> nodes.forEach(this::install);
-            case START -> nodes.forEach(this::start);
-            case ADD_VOTER -> voters.addAll(step.targets());
-            case REMOVE_VOTER -> voters.removeAll(step.targets());
-            case RETIRE -> hosts.get(step.targets().get(0)).keySet().retainAll(Set.of("system_id"));
-            case SWITCH_OVER ->
-                    leader =
-                            running().stream()
-                                    .filter(
-                                            it ->
-                                                    !it.isWitness()
-                                                            && !step.targets().contains(it.name()))
-                                    .map(Identity::name)
-                                    .findFirst();
-            case WAIT ->
-                    assertThat(running()).containsAll(nodes.stream().map(Node::identity).toList());
-            default -> assertThat(step.kind()).isEqualTo(Step.Kind.CHECK_LOGINS);
+        if (step instanceof Step.WriteFiles) {
+            directory.update(facts.files());
+        } else if (step instanceof Step.Install install) {
+            install.nodes().forEach(this::install);
+        } else if (step instanceof Step.Start start) {
+            start.nodes().forEach(this::start);
+        } else if (step instanceof Step.AddVoter voter) {
+            voters.add(voter.raftAddress());
+        } else if (step instanceof Step.RemoveVoter voter) {
+            voters.remove(voter.raftAddress());
+        } else if (step instanceof Step.Retire retire) {
+            hosts.get(retire.host().address()).keySet().retainAll(Set.of("system_id"));
+        } else if (step instanceof Step.SwitchOver from) {
+            leader =
+                    running().stream()
+                            .filter(it -> !it.isWitness())
+                            .map(Identity::name)
+                            .filter(name -> !name.equals(from.leader().name()))
+                            .findFirst();
+        } else if (step instanceof Step.Wait wait) {
+            assertThat(running()).containsAll(wait.nodes().stream().map(Node::identity).toList());
+        } else {
+            assertThat(step).isInstanceOf(Step.CheckLogins.class);
         }
     }
 

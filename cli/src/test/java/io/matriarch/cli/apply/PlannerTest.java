@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,14 +43,24 @@ class PlannerTest {
         return plan.steps.stream()
                 .filter(
                         it ->
-                                !Set.of(Step.Kind.WRITE, Step.Kind.WAIT, Step.Kind.CHECK_LOGINS)
-                                        .contains(it.kind()))
-                .map(
-                        it ->
-                                (it.kind() + " " + String.join("", it.targets()))
-                                        .replace(":2222", "")
-                                        .strip())
+                                !Set.of(
+                                                Step.WriteFiles.class,
+                                                Step.Wait.class,
+                                                Step.CheckLogins.class)
+                                        .contains(it.getClass()))
+                .map(PlannerTest::shortTitle)
                 .collect(Collectors.joining(", "));
+    }
+
+    /** The type of the step, and the nodes, hosts and roles in its title. */
+    private static String shortTitle(Step step) {
+        String targets =
+                Pattern.compile("\\b([a-f]|h\\d|rewind_user)\\b")
+                        .matcher(step.title())
+                        .results()
+                        .map(MatchResult::group)
+                        .collect(Collectors.joining());
+        return (step.getClass().getSimpleName() + " " + targets).strip();
     }
 
     @ParameterizedTest
@@ -56,11 +68,11 @@ class PlannerTest {
             delimiter = '|',
             textBlock =
                     """
-            a1 b2 c3 d4 | none | INSTALL d, START d, ADD_VOTER h4, INSTALL abc
-            a1 b2 d4    | none | INSTALL d, START d, ADD_VOTER h4, REMOVE_VOTER h3, RETIRE h3, INSTALL ab
-            a1 b2 c4    | h3   | REMOVE_VOTER h3, INSTALL c, START c, ADD_VOTER h4, INSTALL ab
-            a4 b2 c3    | none | SWITCH_OVER a, REMOVE_VOTER h1, RETIRE h1, INSTALL a, START a, ADD_VOTER h4, INSTALL bc
-            a1 b2 c3w   | none | REMOVE_VOTER h3, RETIRE h3, INSTALL c, START c, ADD_VOTER h3, INSTALL ab
+            a1 b2 c3 d4 | none | Install d, Start d, AddVoter h4, Install abc
+            a1 b2 d4    | none | Install d, Start d, AddVoter h4, RemoveVoter h3, Retire h3, Install ab
+            a1 b2 c4    | h3   | RemoveVoter h3, Install c, Start c, AddVoter h4, Install ab
+            a4 b2 c3    | none | SwitchOver a, RemoveVoter h1, Retire h1, Install a, Start a, AddVoter h4, Install bc
+            a1 b2 c3w   | none | RemoveVoter h3, Retire h3, Install c, Start c, AddVoter h3, Install ab
             """)
     void changesMembersInASafeOrder(String nodes, String lost, String expected) {
         cluster.hosts.remove(lost);
@@ -104,17 +116,17 @@ class PlannerTest {
                         "postgresql",
                         Map.of("authentication", Map.of("rewind", Map.of("password", "s3cret"))));
         cluster.staleRoles = List.of("rewind_user");
-        assertThat(steps(SAME)).isEqualTo("SET_PASSWORDS rewind_user, INSTALL abc");
+        assertThat(steps(SAME)).isEqualTo("SetPasswords rewind_user, Install abc");
         assertThat(plan(SAME).lines("demo").toString())
                 .contains("rewind.password")
                 .doesNotContain("s3cret");
 
         cluster.hosts.get("h1").remove("running");
-        assertThat(steps(SAME)).as("without a leader").isEqualTo("START a");
+        assertThat(steps(SAME)).as("without a leader").isEqualTo("Start a");
         cluster.staleRoles = List.of();
         assertThat(steps(SAME))
                 .as("after the roles have changed")
-                .isEqualTo("INSTALL abc, START a");
+                .isEqualTo("Install abc, Start a");
     }
 
     @Test
@@ -126,14 +138,14 @@ class PlannerTest {
     @Test
     void endsOnlyItsOwnMaintenanceMode() {
         List.of("h1", "h3").forEach(host -> cluster.hosts.get(host).put("outdated", "yes"));
-        assertThat(steps(SAME)).isEqualTo("PAUSE, RESTART_DAEMON c, RESTART_DAEMON a, RESUME");
+        assertThat(steps(SAME)).isEqualTo("Pause, RestartDaemon c, RestartDaemon a, Resume");
         cluster.dynamic.put("pause", true);
-        assertThat(steps(SAME)).isEqualTo("RESTART_DAEMON c, RESTART_DAEMON a");
+        assertThat(steps(SAME)).isEqualTo("RestartDaemon c, RestartDaemon a");
         assertThat(plan("a1 b2").obstacles).anyMatch(it -> it.contains("maintenance mode"));
         cluster.hosts.get("h2").put("paused", "yes");
-        assertThat(steps(SAME)).doesNotContain("RESUME");
+        assertThat(steps(SAME)).doesNotContain("Resume");
         cluster.dynamic.put("pause", StepRunner.OWN_PAUSE);
-        assertThat(steps(SAME)).endsWith("RESUME");
+        assertThat(steps(SAME)).endsWith("Resume");
     }
 
     @Test
@@ -145,7 +157,7 @@ class PlannerTest {
         cluster.renewal = Renewal.SWITCH_CA;
         assertThat(plan(SAME).obstacles).anyMatch(it -> it.contains("--add-ca"));
         cluster.run(steps.get(1), facts);
-        assertThat(steps(SAME)).isEqualTo("INSTALL abc, DROP_OLD_CA abc");
+        assertThat(steps(SAME)).isEqualTo("Install abc, DropOldCa abc");
     }
 
     /** Member b stays, so that each of these lists can be reached. */
@@ -188,9 +200,8 @@ class PlannerTest {
                 Map.of(
                         "postgresql",
                         Map.of("pg_hba", List.of("host all all all ldap ldapbindpasswd=s3cret")));
-        assertThat(steps(SAME)).isEqualTo("INSTALL b, INSTALL ac");
-        assertThat(plan(SAME).steps.get(2))
-                .isEqualTo(new Step(Step.Kind.CHECK_LOGINS, List.of("b")));
+        assertThat(steps(SAME)).isEqualTo("Install b, Install ac");
+        assertThat(shortTitle(plan(SAME).steps.get(2))).isEqualTo("CheckLogins b");
         assertThat(plan(SAME).lines("demo").toString()).contains("ldap").doesNotContain("s3cret");
     }
 }
