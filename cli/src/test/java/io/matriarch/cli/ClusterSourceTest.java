@@ -35,6 +35,8 @@ class ClusterSourceTest {
             postgresql: {parameters: {max_connections: 500}} | bootstrap.dcs.postgresql.parameters.max_connections | 500
             postgresql: {listen: '*:5432'}                   | postgresql.listen | *:5432
             bootstrap: {initdb: [auth: md5, locale: C]}      | bootstrap.initdb | [{auth=md5}, {locale=C}, {encoding=UTF8}, data-checksums]
+            bootstrap: {initdb: [auth: md5]}                 | bootstrap.initdb | [{auth=md5}, {encoding=UTF8}, {locale=C.UTF-8}, data-checksums]
+            bootstrap: {initdb: [auth: md5, encoding: LATIN1]} | bootstrap.initdb | [{auth=md5}, {encoding=LATIN1}, {locale=C}, data-checksums]
             restapi: {authentication: {password: 012345}}    | restapi.authentication.password | 012345
             restapi: {authentication: {password: no}}        | restapi.authentication.password | no
             """)
@@ -65,6 +67,7 @@ class ClusterSourceTest {
             password: .*    | password: *s3cret    | in quotes
             password: .*    | password: !s3cret    | in quotes
             password: .*    | password: [s3cret]   | password
+            - host: h2      | '  host: h2'         | which would drop the member a; begin each entry
             """)
     void aMistakeIsNamed(String from, String to, String message) throws IOException {
         create("{}");
@@ -72,6 +75,45 @@ class ClusterSourceTest {
         CtlRun.Result result = run("files");
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.err()).contains(message, "cluster.yml").doesNotContain("s3cret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            'members: [{name: d, host: h4}]' | 1 | the member a, the member b, the member c
+            '  postgresql: {listen: "*"}'    | 1 | settings.postgresql.parameters.ssl_ca_file
+            'config_dir: /etc/other'         | 0 | config_dir is set more than once
+            '  log: {level: INFO};  log: {}' | 0 | settings.log is set more than once
+            """)
+    void aDuplicateKeyMayLoseNoMemberAndNoGeneratedSetting(String lines, int code, String message)
+            throws IOException {
+        create("{}");
+        long end = read("cluster.yml").lines().count();
+        edit(text -> text + lines.replace(';', '\n'));
+        CtlRun.Result result = run("files");
+        assertThat(result.code()).as(result.err()).isEqualTo(code);
+        assertThat(result.err())
+                .contains(message, code == 0 ? "Warning" : "again in line " + (end + 1));
+    }
+
+    @Test
+    void warnsAboutACutPasswordAndTwoSpellingsOfASite() throws IOException {
+        create("{}");
+        edit(
+                text ->
+                        text.replaceFirst("password: .*", "password: s3cret #123")
+                                .replaceFirst(
+                                        "(password: [0-9a-f]{48})", "password: 'quoted' # rotated")
+                                .replace("  name: a\n", "  name: a\n  site: East\n")
+                                .replaceAll("(  name: [bc]\n)", "$1  site: east\n"));
+        CtlRun.Result result = run("files");
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(result.err())
+                .containsOnlyOnce("begins a comment")
+                .containsOnlyOnce("\"East\" and \"east\" count as two sites")
+                .doesNotContain("s3cret");
     }
 
     @Test

@@ -320,6 +320,13 @@ class EditConfigTest {
     }
 
     @Test
+    void anOperatorTakesOverThePauseOfApply() {
+        ctl.key("config", "{\"pause\":\"on\"}").answers("PATCH /config", 200, "{}");
+        assertThat(ctl.run("", "pause").code()).isZero();
+        assertThat(ctl.requests).containsExactly("PATCH /config {\"pause\": true}");
+    }
+
+    @Test
     void resumeClearsThePause() {
         ctl.key("config", "{\"pause\":true}").answers("PATCH /config", 200, "{}");
         assertThat(ctl.run("", "pause").err()).isEqualTo("Error: Cluster is already paused\n");

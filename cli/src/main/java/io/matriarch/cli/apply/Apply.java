@@ -3,8 +3,11 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Renewal;
+import io.matriarch.cli.generate.Revision;
+import io.matriarch.cli.generate.SshOptions;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
@@ -16,24 +19,41 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** Makes the hosts and the running cluster match {@code cluster.yml}. */
+/**
+ * Makes the hosts and the running cluster match {@code cluster.yml}.
+ *
+ * @param warnings about that file, which each plan repeats
+ */
 public record Apply(
         Surroundings surroundings,
         ClusterDirectory directory,
         ClusterSpec cluster,
+        List<String> warnings,
         Options options) {
     /**
      * @param force whether to skip the confirmation
+     * @param allowOutdated whether the directory may have missed a run
+     * @param skipped the names of the nodes that are not contacted
      * @param timeout of each remote command, and of each wait
      */
     public record Options(
-            boolean dryRun, boolean force, boolean overwrite, List<String> ssh, Duration timeout) {}
+            boolean dryRun,
+            boolean force,
+            boolean overwrite,
+            boolean allowOutdated,
+            Set<String> skipped,
+            List<String> ssh,
+            Duration timeout) {}
 
     public Verdict run(Renewal renewal) throws InterruptedException {
+        checkSkipped();
         if (options.dryRun()) {
-            return planAndRun(renewal, true);
+            return connectAndRun(renewal);
         }
         Path file = directory.path().resolve(".lock");
         try (FileChannel lock =
@@ -41,17 +61,52 @@ public record Apply(
             if (lock.tryLock() == null) {
                 throw new CtlError("Another matriarchctl apply is running on " + directory.path());
             }
-            return planAndRun(renewal, true);
+            return connectAndRun(renewal);
         } catch (IOException e) {
             throw new CtlError("Could not lock %s: %s".formatted(file, FileErrors.reason(e)), e);
         }
     }
 
-    private Verdict planAndRun(Renewal renewal, boolean first) throws InterruptedException {
-        Console console = surroundings.console();
-        Ssh ssh = new Ssh(options.ssh(), cluster.configDir(), options.timeout());
-        Facts facts = new Survey(surroundings, ssh, directory.render(cluster, renewal)).take();
+    private void checkSkipped() {
+        List<String> names = cluster.nodes().stream().map(ClusterNode::name).toList();
+        if (!names.containsAll(options.skipped())) {
+            throw new CtlError(
+                    "--skip needs the name of a member; cluster.yml has "
+                            + String.join(", ", names));
+        }
+        if (cluster.members().stream()
+                .map(ClusterNode::name)
+                .allMatch(options.skipped()::contains)) {
+            throw new CtlError("--skip cannot name all members");
+        }
+    }
+
+    private Verdict connectAndRun(Renewal renewal) throws InterruptedException {
+        List<String> sshOptions = new ArrayList<>(options.ssh());
+        cluster.section(SshOptions.class)
+                .ifPresent(section -> sshOptions.addAll(section.arguments()));
+        try (SshConnections connections = new SshConnections(sshOptions, surroundings.nap())) {
+            return planAndRun(
+                    new Ssh(connections, cluster.configDir(), options.timeout()), renewal, true);
+        }
+    }
+
+    private ApplyPlan plan(Facts facts) {
         ApplyPlan plan = Planner.plan(facts, options.overwrite());
+        plan.checkRevision(
+                directory.revision(), facts.revisions().toList(), options.allowOutdated());
+        plan.warnings.addAll(warnings);
+        return plan;
+    }
+
+    private Verdict planAndRun(Ssh ssh, Renewal renewal, boolean first)
+            throws InterruptedException {
+        Console console = surroundings.console();
+        Survey survey =
+                new Survey(
+                        surroundings, ssh, directory.render(cluster, renewal), options.skipped());
+        Facts facts = survey.take();
+        ApplyPlan plan = plan(facts);
         plan.lines(cluster.name()).forEach(console::line);
         if (!plan.obstacles.isEmpty() || plan.partial && !first) {
             return Verdict.REFUSED;
@@ -60,11 +115,24 @@ public record Apply(
             console.line("This was a dry run: nothing was changed.");
             return Verdict.DONE;
         }
+        if (!plan.steps.isEmpty() && !options.force()) {
+            if (!console.confirm("Are you sure you want to run these steps?")) {
+                throw new CtlError("Aborted; nothing was changed");
+            }
+            List<String> confirmed = plan.titles();
+            facts = survey.take();
+            plan = plan(facts);
+            if (!plan.obstacles.isEmpty() || !plan.titles().equals(confirmed)) {
+                console.line(
+                        "The cluster has changed since this plan was made, so no step was run.");
+                return planAndRun(ssh, renewal, first);
+            }
+        }
         if (!plan.steps.isEmpty() && !execute(plan, ssh, facts)) {
             return Verdict.REFUSED;
         }
         if (plan.partial) {
-            return planAndRun(Renewal.NONE, false);
+            return planAndRun(ssh, Renewal.NONE, false);
         }
         facts.sections().forEach(section -> section.summary().forEach(console::line));
         if (facts.files().caStep() == Renewal.ADD_CA) {
@@ -83,13 +151,18 @@ public record Apply(
 
     private boolean execute(ApplyPlan plan, Ssh ssh, Facts facts) throws InterruptedException {
         Console console = surroundings.console();
-        if (!options.force() && !console.confirm("Are you sure you want to run these steps?")) {
-            throw new CtlError("Aborted; nothing was changed");
-        }
         // The client loads its TLS files at the first request, after they were written.
         String config = facts.files().contents().get(ClusterDirectory.CTL_CONFIG);
         try (ClusterClient client = new ClusterClient(config, cluster.usesRaft(), console)) {
             StepRunner runner = new StepRunner(surroundings, ssh, directory, facts, client);
+            if (plan.changesHosts()) {
+                // The directory comes first, so that an interruption does not make it outdated.
+                Revision next =
+                        Revision.after(
+                                Stream.concat(directory.revision().stream(), facts.revisions()));
+                directory.record(next);
+                runner.call(facts.nodes(), "mark", ".revision", next.text());
+            }
             for (int i = 0; i < plan.steps.size(); i++) {
                 console.line(
                         "[%d/%d] %s"

@@ -1,11 +1,13 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.Revision;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -21,6 +23,9 @@ final class ApplyPlan {
 
     /** The steps only bring the cluster back. The rest can be planned when it has a leader. */
     boolean partial;
+
+    /** The steps only start the daemons. There is no database until the operator restores one. */
+    boolean awaitsRestore;
 
     void refuse(String format, Object... arguments) {
         obstacles.add(format.formatted(arguments));
@@ -51,6 +56,40 @@ final class ApplyPlan {
 
     boolean affectsCluster() {
         return steps.stream().anyMatch(step -> !(step instanceof Step.WriteFiles));
+    }
+
+    /** Whether a step does more than bring back what the hosts have, or check it. */
+    boolean changesHosts() {
+        return !List.of(
+                        Step.WriteFiles.class,
+                        Step.Start.class,
+                        Step.Wait.class,
+                        Step.CheckLogins.class)
+                .containsAll(steps.stream().map(Step::getClass).toList());
+    }
+
+    /**
+     * Refuses the changes of a directory that has missed a run, because they would undo it.
+     *
+     * @param directory empty if an earlier release has written it
+     */
+    void checkRevision(Optional<Revision> directory, List<Revision> hosts, boolean allowOutdated) {
+        if (!changesHosts()
+                || hosts.stream()
+                        .allMatch(host -> directory.filter(it -> it.includes(host)).isPresent())) {
+            return;
+        }
+        String text =
+                "another copy of this directory has changed the cluster, and this run can undo those changes";
+        if (directory.isPresent() && !allowOutdated) {
+            refuse("%s; use that copy, or see the plan with --allow-outdated --dry-run", text);
+        } else {
+            warn("%s", text);
+        }
+    }
+
+    List<String> titles() {
+        return steps.stream().map(Step::title).toList();
     }
 
     List<String> lines(String cluster) {

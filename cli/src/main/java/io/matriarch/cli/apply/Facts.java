@@ -1,7 +1,11 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
+import io.matriarch.cli.generate.ClusterNode;
+import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.Revision;
 import io.matriarch.engine.model.ClusterView;
 import java.util.List;
 import java.util.Optional;
@@ -13,9 +17,10 @@ import java.util.stream.Stream;
 /**
  * All that a plan is made from.
  *
+ * @param nodes those of {@code cluster.yml}, without the skipped ones
  * @param formerHosts those that the cluster still knows, and that are not in {@code cluster.yml}
  * @param staleRoles the roles whose password differs from {@code cluster.yml}; empty if unknown
- * @param errors why the new DCS settings cannot be used
+ * @param errors why the new DCS settings or a new host cannot be used
  */
 record Facts(
         ClusterFiles files,
@@ -27,6 +32,23 @@ record Facts(
         List<SectionPlanner> sections) {
     Facts with(List<SectionPlanner> planners) {
         return new Facts(files, nodes, formerHosts, cluster, staleRoles, errors, planners);
+    }
+
+    ConfigFile wanted(ClusterNode node) {
+        return ConfigFile.of(files.of(node, ClusterDirectory.MEMBER_CONFIG));
+    }
+
+    /** The nodes of {@code cluster.yml} that this run leaves as they are. */
+    List<ClusterNode> skipped() {
+        return files.cluster().nodes().stream()
+                .filter(spec -> nodes.stream().noneMatch(node -> node.spec().equals(spec)))
+                .toList();
+    }
+
+    /** Of the directories that have last changed the hosts. */
+    Stream<Revision> revisions() {
+        return hosts().filter(host -> host.belongsTo(files))
+                .flatMap(host -> Revision.parse(host.get(Fact.REVISION)).stream());
     }
 
     /** Whether installing the files would give a daemon a password that its role may not have. */
@@ -57,11 +79,13 @@ record Facts(
         return List.copyOf(lost);
     }
 
-    /** The nodes that stay, join or leave. */
+    /** The nodes that stay, join, leave or are skipped. */
     List<Identity> known() {
-        return Stream.concat(
+        return Stream.of(
                         nodes.stream().map(Node::identity),
-                        leaving().stream().map(HostFacts::identity))
+                        leaving().stream().map(HostFacts::identity),
+                        skipped().stream().map(this::wanted).map(Identity::of))
+                .flatMap(it -> it)
                 .toList();
     }
 

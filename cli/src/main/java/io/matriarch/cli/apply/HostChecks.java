@@ -21,7 +21,15 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
                 > 1) {
             plan.refuse("several members have the host %s; each needs its own", host.address());
         } else if (host.has(Fact.UNREACHABLE)) {
-            plan.refuse("could not inspect %s at %s", node.name(), host.get(Fact.UNREACHABLE));
+            String reason = host.get(Fact.UNREACHABLE);
+            plan.refuse(
+                    "could not inspect %s at %s%s",
+                    node.name(),
+                    reason,
+                    reason.contains("ssh: ")
+                            ? "; if this host is down for now, add --skip %s; if it is lost, remove or replace it in cluster.yml"
+                                    .formatted(node.name())
+                            : "");
         } else if (host.belongsTo(facts.files())) {
             checkTls(node, where);
             checkSettings(node, where);

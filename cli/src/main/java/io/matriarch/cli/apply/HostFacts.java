@@ -33,6 +33,8 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
         PARAMETERS_DUE,
         /** An interrupted run has turned maintenance mode on. */
         PAUSED,
+        /** Of the directory that has last changed this host. */
+        REVISION,
         VERSION,
         DATA_VERSION,
         SYSTEM_ID

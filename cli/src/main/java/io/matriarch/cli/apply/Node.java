@@ -32,7 +32,11 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
     }
 
     boolean canLead() {
-        return !spec.witness() && !Words.on(wanted.get("tags.nofailover"));
+        return mayLead(wanted);
+    }
+
+    static boolean mayLead(ConfigFile config) {
+        return !Identity.of(config).isWitness() && !Words.on(config.get("tags.nofailover"));
     }
 
     boolean runs() {

@@ -1,8 +1,9 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.ClusterConfigs;
-import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
@@ -11,7 +12,6 @@ import io.matriarch.engine.rest.ClusterSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,16 +51,7 @@ final class Planner {
     }
 
     private void addSteps() {
-        ClusterSpec cluster = facts.files().cluster();
-        if (cluster.members().size() == 1) {
-            plan.warn(
-                    "with one member, there is no failover; add a second one%s",
-                    cluster.usesRaft() && nodes.size() == 1 ? ", and a witness" : "");
-        }
-        if (cluster.usesRaft() && nodes.size() == 2) {
-            plan.warn(
-                    "with two Raft voters, there is no failover, and the loss of either one stops all writes; add a witness");
-        }
+        plan.warnings.addAll(Resilience.warnings(facts));
         if (!facts.files().changed().isEmpty()) {
             plan.add(new Step.WriteFiles());
         }
@@ -76,12 +67,45 @@ final class Planner {
         if (!plan.partial) {
             facts.sections().forEach(section -> section.afterMembers(plan));
         }
+        facts.skipped().forEach(this::checkSkip);
+    }
+
+    /** Restarts are left to a later run, because the cluster has no node to spare. */
+    private void checkSkip(ClusterNode node) {
+        String name = node.name();
+        plan.warn("%s is skipped; when it is back, run apply again to complete it", name);
+        if (facts.systemId().isEmpty()) {
+            plan.refuse(
+                    "no other host has data, so %s cannot be skipped: it can have the only copy",
+                    name);
+        }
+        if (plan.has(Step.DropOldCa.class)) {
+            plan.refuse(
+                    "the new CA would lock %s out; finish its replacement without --skip", name);
+        }
+        if (facts.leaving().stream().anyMatch(host -> facts.cluster().isUp(host.identity()))) {
+            plan.refuse("a running node cannot be removed while %s is skipped", name);
+        }
+        if (plan.has(Step.SetPasswords.class) && facts.cluster().responding().contains(name)) {
+            plan.refuse(
+                    "%s is running, and would keep the old passwords; stop its daemon, or do not skip it",
+                    name);
+        }
+    }
+
+    /** The hosts remember that the restart is due. */
+    private boolean postpones(String restart) {
+        if (!facts.skipped().isEmpty()) {
+            plan.warn("the restart %s is left to a run without --skip", restart);
+        }
+        return !facts.skipped().isEmpty();
     }
 
     private void firstStart() {
         plan.addFor(Step.Install::new, nodes, Node::needsInstall);
         plan.addFor(Step.Start::new, nodes, node -> !node.runs() || node.hasOtherSettings());
-        if (facts.sections().stream().anyMatch(SectionPlanner::awaitsRestore)) {
+        plan.awaitsRestore = facts.sections().stream().anyMatch(SectionPlanner::awaitsRestore);
+        if (plan.awaitsRestore) {
             return;
         }
         plan.warn("no member has data, so this creates a new, empty database");
@@ -112,7 +136,7 @@ final class Planner {
 
     private void change(ClusterView view) {
         boolean ownPause =
-                StepRunner.OWN_PAUSE.equals(view.config().orElse(Map.of()).get("pause"))
+                PauseFlow.isPausedByApply(view)
                         && nodes.stream().anyMatch(node -> node.host().has(Fact.PAUSED));
         boolean operatorsPause = ClusterSettings.of(view).pause() && !ownPause;
         if (facts.needsNewPasswords()) {
@@ -216,7 +240,7 @@ final class Planner {
                                                         || node.changesNeedDaemonRestart()))
                         .sorted(Comparator.comparing(node -> view.isLeader(node.name())))
                         .toList();
-        if (outdated.isEmpty()) {
+        if (outdated.isEmpty() || postpones("of the daemons")) {
             return;
         }
         awaitAll();
@@ -242,7 +266,7 @@ final class Planner {
             node.changedParameters().forEach(parameters::add);
             node.host().get(Fact.PARAMETERS_DUE).lines().forEach(parameters::add);
         }
-        if (!parameters.isEmpty()) {
+        if (!parameters.isEmpty() && !postpones("that PostgreSQL may need")) {
             awaitAll();
             plan.add(new Step.RestartPostgres(List.copyOf(parameters)));
             if (nodes.stream().filter(Node::canLead).count() < 3

@@ -2,51 +2,29 @@ package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.maintenance.StepFailure;
-import io.matriarch.engine.model.ClusterView;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.postgresql.util.PasswordUtil;
 
 /**
- * Reads and sets the passwords of the roles in {@code postgresql.authentication}, with psql on the
- * leader's host. PostgreSQL gets only SCRAM secrets.
+ * Reads and sets the passwords of the roles in {@code postgresql.authentication}. PostgreSQL gets
+ * only SCRAM secrets.
  */
-record RolePasswords(Ssh ssh, HostFacts leader, ConfigFile wanted) {
+record RolePasswords(LeaderSql sql) {
     private static final String SECTION = "postgresql.authentication.";
     private static final Pattern SCRAM = Pattern.compile("SCRAM-SHA-256\\$(\\d+):([^$]+)\\$.*");
     private static final String SECRET =
-            "SELECT (SELECT coalesce(rolpassword, 'none') FROM pg_catalog.pg_authid WHERE rolname = '%s'), 1;\n";
-
-    /** Without a leader, any running member can tell the passwords. */
-    static Optional<RolePasswords> of(Ssh ssh, Facts facts, Optional<ClusterView> view) {
-        ConfigFile wanted =
-                facts.nodes().stream()
-                        .filter(node -> !node.spec().witness())
-                        .findFirst()
-                        .orElseThrow()
-                        .wanted();
-        return facts.hosts()
-                .filter(
-                        host ->
-                                host.belongsTo(facts.files())
-                                        && host.has(HostFacts.Fact.RUNNING)
-                                        && !host.identity().isWitness())
-                .max(Comparator.comparing(host -> view.filter(host.identity()::leads).isPresent()))
-                .map(host -> new RolePasswords(ssh, host, wanted));
-    }
+            "SELECT (SELECT coalesce(rolpassword, 'none') FROM pg_catalog.pg_authid WHERE rolname = %s), 1";
 
     private Map<String, String> passwords() {
+        ConfigFile wanted = sql.wanted();
         Map<String, String> passwords = new TreeMap<>();
         for (String role : List.of("superuser", "replication", "rewind")) {
             passwords.put(
@@ -60,9 +38,9 @@ record RolePasswords(Ssh ssh, HostFacts leader, ConfigFile wanted) {
     /** The roles that have another password now. */
     List<String> stale() {
         Iterator<String> rows =
-                run(passwords().keySet().stream()
-                                .map(role -> SECRET.formatted(role.replace("'", "''"))))
-                        .lines()
+                sql.run(
+                                passwords().keySet().stream()
+                                        .map(role -> SECRET.formatted(LeaderSql.literal(role))))
                         .iterator();
         List<String> stale = new ArrayList<>();
         passwords()
@@ -74,7 +52,7 @@ record RolePasswords(Ssh ssh, HostFacts leader, ConfigFile wanted) {
                                         "the role \"%s\" does not exist; create it first"
                                                 .formatted(role));
                             }
-                            if (!secret.equals(encode(role, password, secret))) {
+                            if (!matches(role, password, secret)) {
                                 stale.add(role);
                             }
                         });
@@ -83,14 +61,16 @@ record RolePasswords(Ssh ssh, HostFacts leader, ConfigFile wanted) {
 
     /** Changes the roles in one transaction. */
     void set(List<String> roles) {
-        run(
-                roles.stream()
-                        .map(
-                                role ->
-                                        "ALTER ROLE \"%s\" PASSWORD '%s';\n"
-                                                .formatted(
-                                                        role.replace("\"", "\"\""),
-                                                        encode(role, passwords().get(role), ""))));
+        sql.runInTransaction(roles.stream().map(role -> statement(role, passwords().get(role))));
+    }
+
+    static String statement(String role, String password) {
+        return "ALTER ROLE %s PASSWORD '%s'"
+                .formatted(LeaderSql.identifier(role), encode(role, password, ""));
+    }
+
+    static boolean matches(String role, String password, String storedSecret) {
+        return storedSecret.equals(encode(role, password, storedSecret));
     }
 
     /** Uses the method and the salt of the stored secret, if there is one. */
@@ -109,20 +89,5 @@ record RolePasswords(Ssh ssh, HostFacts leader, ConfigFile wanted) {
         } catch (SQLException e) {
             throw new StepFailure("could not encode the password of " + role, e);
         }
-    }
-
-    private String run(Stream<String> statements) {
-        ConfigFile installed = leader.config();
-        String password = SECTION + "superuser.password";
-        List<String> arguments =
-                List.of(
-                        statements.collect(Collectors.joining()),
-                        wanted.get("postgresql.bin_dir"),
-                        installed.get("postgresql.data_dir"),
-                        leader.address(),
-                        installed.get(SECTION + "superuser.username"),
-                        installed.get(password),
-                        wanted.get(password));
-        return ssh.call(leader.address(), "sql", arguments).get("rows");
     }
 }

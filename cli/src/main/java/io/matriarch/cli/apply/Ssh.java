@@ -5,42 +5,27 @@ import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Calls the functions of {@code host.sh} through the system's {@code ssh}. */
-record Ssh(List<String> options, Path configDir, Duration timeout) {
-    /** The operator's options come first, and so win. */
-    private static final List<String> DEFAULTS =
-            List.of(
-                    "BatchMode=yes",
-                    "ConnectTimeout=10",
-                    "ServerAliveInterval=10",
-                    "RemoteCommand=none",
-                    "ClearAllForwardings=yes");
-
-    private static final String ROOT_SHELL =
-            "sh -c '[ $(id -u) = 0 ] && exec sh || exec sudo -n sh'";
+/** Calls the functions of {@code host.sh} on a host. */
+record Ssh(SshConnections connections, Path configDir, Duration timeout) {
     private static final Pattern FACT = Pattern.compile("(?m)^fact (\\w+) (\\S*)$");
 
     /** For a function that can take longer, such as a backup. */
     Ssh withTimeout(Duration longer) {
-        return new Ssh(options, configDir, longer);
+        return new Ssh(connections, configDir, longer);
     }
 
     /**
@@ -58,7 +43,10 @@ record Ssh(List<String> options, Path configDir, Duration timeout) {
             String host, List<String> scripts, String function, List<String> arguments) {
         String output;
         try {
-            output = run(host, script(scripts, function, arguments));
+            output = connections.run(host, script(scripts, function, arguments), timeout);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StepFailure("interrupted while connecting to " + host, e);
         } catch (IOException | CompletionException e) {
             String reason =
                     e.getCause() instanceof TimeoutException
@@ -95,31 +83,6 @@ record Ssh(List<String> options, Path configDir, Duration timeout) {
                         .collect(Collectors.joining(" ", "{ main ", "; exit; } </dev/null\n"));
     }
 
-    private String run(String host, String script) throws IOException {
-        List<String> command = new ArrayList<>(List.of("ssh", "-T"));
-        Stream.concat(options.stream(), DEFAULTS.stream())
-                .forEach(option -> command.addAll(List.of("-o", option)));
-        command.addAll(List.of("--", host, ROOT_SHELL));
-        Process ssh = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try {
-            return CompletableFuture.supplyAsync(
-                            () -> exchange(ssh, script), task -> new Thread(task, "ssh").start())
-                    .orTimeout(timeout.toSeconds(), TimeUnit.SECONDS)
-                    .join();
-        } finally {
-            ssh.destroy();
-        }
-    }
-
-    private static String exchange(Process ssh, String script) {
-        try (OutputStream input = ssh.getOutputStream()) {
-            input.write(script.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            // ssh has exited without reading the script. Its output says why.
-        }
-        return ssh.inputReader(StandardCharsets.UTF_8).lines().collect(Collectors.joining("\n"));
-    }
-
     private static String reason(String output, String host) {
         if (output.contains("Host key verification failed")) {
             String state = output.contains("HAS CHANGED") ? "has changed" : "is unknown";
@@ -128,8 +91,9 @@ record Ssh(List<String> options, Path configDir, Duration timeout) {
         String text = output.isBlank() ? "ssh ended without a result" : YamlText.oneLine(output);
         return output.contains("sudo:")
                 ? text + "; log in as root, or allow sudo without a password or a terminal"
-                : output.contains("ssh: ")
-                        ? text + "; if this host is lost, remove or replace it in cluster.yml"
+                : output.contains("Permission denied (")
+                        ? text
+                                + "; check your SSH key, or name the user in cluster.yml, as \"ssh: {user: deploy}\""
                         : text;
     }
 }

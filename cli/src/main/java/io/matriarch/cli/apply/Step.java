@@ -100,7 +100,7 @@ interface Step {
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
-            runner.changeVoters(raft -> raft.remove(raftAddress));
+            runner.removeVoter(raftAddress);
         }
     }
 
@@ -120,7 +120,8 @@ interface Step {
     record Retire(HostFacts host) implements Step {
         @Override
         public String title() {
-            return "stop and disable the daemon on %s; its data is kept".formatted(host.address());
+            return "stop and disable the daemon on %s, and delete its key and passwords; its data is kept"
+                    .formatted(host.address());
         }
 
         @Override

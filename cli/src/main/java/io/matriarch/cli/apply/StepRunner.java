@@ -4,6 +4,7 @@ import io.matriarch.cli.apply.HostFacts.Fact;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.Renewal;
@@ -20,6 +21,7 @@ import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.LoginRejection;
+import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Term;
@@ -47,9 +49,6 @@ record StepRunner(
         ClusterDirectory directory,
         Facts facts,
         ClusterClient client) {
-    /** The commands for operators write {@code true}, so a stale marker cannot end their pause. */
-    static final String OWN_PAUSE = "on";
-
     private static final String PAUSE_MARKER = ".paused-by-apply";
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
@@ -57,19 +56,66 @@ record StepRunner(
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
 
     void setPasswords(List<String> roles) throws InterruptedException {
-        RolePasswords.of(ssh, facts, Optional.of(view()))
-                .orElseThrow(() -> new StepFailure("the cluster has no leader"))
-                .set(roles);
+        checkNoMaintenance();
+        new RolePasswords(leaderSql()).set(roles);
+    }
+
+    LeaderSql leaderSql() throws InterruptedException {
+        ClusterView view =
+                await(
+                        it ->
+                                Optional.of("the cluster has no leader")
+                                        .filter(any -> it.isUnlocked()));
+        return LeaderSql.of(ssh, facts, Optional.of(view))
+                .orElseThrow(() -> new StepFailure("the leader is not on a host of this run"));
+    }
+
+    /** Fails if an operator has begun a pause or a procedure that the plan does not expect. */
+    private ClusterView checkNoMaintenance() throws InterruptedException {
+        ClusterView view = view();
+        if (isPausedByOperator(view)
+                && facts.cluster().view().filter(StepRunner::isPausedByOperator).isEmpty()) {
+            throw new StepFailure(
+                    "an operator has turned on maintenance mode since the plan was made");
+        }
+        Optional<MaintenanceRun> run = MaintenanceRunCodec.read(view);
+        if (run.isPresent()) {
+            throw new StepFailure("the %s. %s".formatted(run.get().summary(), run.get().hint()));
+        }
+        return view;
+    }
+
+    private static boolean isPausedByOperator(ClusterView view) {
+        return ClusterSettings.of(view).pause() && !PauseFlow.isPausedByApply(view);
     }
 
     void pause() throws InterruptedException {
-        call(facts.nodes(), "mark", PAUSE_MARKER);
+        checkNoMaintenance();
+        call(facts.nodes(), "mark", PAUSE_MARKER, "");
         pause(true);
     }
 
     void resume() throws InterruptedException {
-        pause(false);
+        if (isPausedByOperator(view())) {
+            report("maintenance mode stays on, because an operator has turned it on too");
+        } else {
+            pause(false);
+        }
         call(facts.nodes(), "unmark", PAUSE_MARKER);
+    }
+
+    void removeVoter(String address) throws InterruptedException {
+        checkMayLeave(facts.known().stream().filter(node -> node.raft().equals(address)));
+        changeVoters(raft -> raft.remove(address));
+    }
+
+    private void checkMayLeave(Stream<Identity> nodes) throws InterruptedException {
+        for (Identity node : nodes.toList()) {
+            if (node.leads(checkNoMaintenance()) && !facts.leaderHasLostItsAddress()) {
+                throw new StepFailure(
+                        node.name() + " has become the leader since the plan was made");
+            }
+        }
     }
 
     void checkLogins(List<Node> servers) throws InterruptedException {
@@ -180,6 +226,7 @@ record StepRunner(
     }
 
     void switchOver(String leader) throws InterruptedException {
+        checkNoMaintenance();
         Map<String, Object> request = Map.of("leader", leader);
         // Only the dry run is repeated, because each attempt can interrupt writes.
         ClusterView ready =
@@ -198,14 +245,11 @@ record StepRunner(
     }
 
     void retire(HostFacts host) throws InterruptedException {
-        Identity node = host.identity();
-        ClusterView view = view();
-        if (node.leads(view) && !facts.leaderHasLostItsAddress()
-                || ClusterSettings.of(view).pause()) {
-            throw new StepFailure(
-                    node.name() + " has become the leader, or maintenance mode was turned on");
-        }
-        ssh.call(host.address(), "retire", List.of());
+        checkMayLeave(Stream.of(host.identity()));
+        ssh.call(
+                host.address(),
+                "retire",
+                List.of(host.config().listing(), host.config().get("postgresql.pgpass")));
     }
 
     Optional<String> recordRemovals(ClusterView view) {
@@ -214,7 +258,7 @@ record StepRunner(
             return Optional.of("the cluster has no leader");
         }
         Set<String> removed = new HashSet<>(term.get().members().keySet());
-        members(facts.nodes()).forEach(member -> removed.remove(member.name()));
+        facts.files().cluster().members().forEach(member -> removed.remove(member.name()));
         List<String> entries = new RemovedMembers(List.of()).with(removed, term.get());
         return toAnyMember("PATCH", "/config", Map.of(RemovedMembers.KEY, entries), view);
     }
@@ -225,7 +269,7 @@ record StepRunner(
                         toAnyMember(
                                 "PATCH",
                                 "/config",
-                                Collections.singletonMap("pause", on ? OWN_PAUSE : null),
+                                Collections.singletonMap("pause", on ? PauseFlow.BY_APPLY : null),
                                 view));
         await(
                 view ->

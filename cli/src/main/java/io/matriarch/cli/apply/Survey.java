@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Collects the facts for a plan, from all hosts at the same time. Changes nothing. */
-record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
+record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String> skipped) {
     /** For an election or a bootstrap that is in progress. */
     private static final Duration SETTLING = Duration.ofSeconds(30);
 
@@ -38,7 +38,12 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
     private static final List<BiFunction<Ssh, Facts, SectionPlanner>> SECTIONS = List.of();
 
     Facts take() throws InterruptedException {
-        List<Node> nodes = AtOnce.ask(files.cluster().nodes(), this::inspect);
+        List<Node> nodes =
+                AtOnce.ask(
+                        files.cluster().nodes().stream()
+                                .filter(node -> !skipped.contains(node.name()))
+                                .toList(),
+                        this::inspect);
         ClusterFacts cluster = cluster(nodes);
         List<HostFacts> former =
                 AtOnce.ask(formerHosts(nodes, cluster), host -> inspect(host, List.of("", "")));
@@ -47,11 +52,21 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
         List<String> errors = new ArrayList<>();
         Optional<List<String>> stale = Optional.empty();
         try {
-            stale = RolePasswords.of(ssh, facts, cluster.view()).map(RolePasswords::stale);
+            stale =
+                    LeaderSql.of(ssh, facts, cluster.view())
+                            .map(RolePasswords::new)
+                            .map(RolePasswords::stale);
         } catch (StepFailure e) {
             surroundings
                     .console()
                     .errorLine("Warning: could not check the passwords: " + e.getMessage());
+        }
+        try {
+            errors.addAll(new LocaleCheck(ssh, facts).errors());
+        } catch (StepFailure e) {
+            surroundings
+                    .console()
+                    .errorLine("Warning: could not check the locales: " + e.getMessage());
         }
         if (facts.systemId().isPresent()
                 && !files.cluster().usesRaft()
@@ -179,7 +194,7 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
                 addresses.stream()
                         .map(Identity::host)
                         .collect(Collectors.toCollection(TreeSet::new));
-        nodes.forEach(node -> hosts.remove(node.spec().host()));
+        nodes.get(0).files().cluster().nodes().forEach(node -> hosts.remove(node.host()));
         return hosts.stream().map(ClusterNode::checkedHost).toList();
     }
 

@@ -2,12 +2,14 @@ package io.matriarch.cli.command;
 
 import io.matriarch.cli.apply.Apply;
 import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,6 +39,19 @@ final class ApplyCommand extends CtlCommand {
             description = "How long to wait for a host or for a healthy cluster (default: 300).")
     private int timeout = 300;
 
+    @Option(
+            names = "--skip",
+            paramLabel = "MEMBER",
+            description =
+                    "Leave out a member whose host is down. A later run completes it. Can be repeated.")
+    private List<String> skipped = new ArrayList<>();
+
+    @Option(
+            names = "--allow-outdated",
+            description =
+                    "Use this directory although another copy of it has changed the cluster since.")
+    private boolean allowOutdated;
+
     @Override
     Verdict act() throws InterruptedException {
         if (timeout < 1) {
@@ -48,9 +63,19 @@ final class ApplyCommand extends CtlCommand {
                         dryRun,
                         force.given(),
                         arguments.overwrite,
+                        allowOutdated,
+                        Set.copyOf(skipped),
                         ssh,
                         Duration.ofSeconds(timeout));
-        return new Apply(surroundings(), directory, directory.read(true, this::warn), options)
+        List<String> warnings = new ArrayList<>();
+        ClusterSpec cluster =
+                directory.read(
+                        true,
+                        text -> {
+                            warn(text);
+                            warnings.add(text);
+                        });
+        return new Apply(surroundings(), directory, cluster, warnings, options)
                 .run(arguments.renewal(false));
     }
 }

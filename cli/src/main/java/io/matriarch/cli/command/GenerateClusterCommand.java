@@ -6,7 +6,9 @@ import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.NewClusterSettings;
 import io.matriarch.cli.generate.PostgresPaths;
+import io.matriarch.cli.generate.Section;
 import io.matriarch.cli.generate.SettingsFile;
+import io.matriarch.cli.generate.SshOptions;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -116,6 +118,12 @@ final class GenerateClusterCommand extends CtlCommand {
             description = "Port of embedded Raft (default: 2222).")
     private int raftPort = ClusterNode.Ports.DEFAULT.raft();
 
+    @Option(
+            names = "--ssh-user",
+            paramLabel = "USER",
+            description = "The user as whom apply logs in to the hosts (default: that of ssh).")
+    private Optional<String> sshUser = Optional.empty();
+
     @Mixin private CertificateValidity validity;
 
     @Override
@@ -173,7 +181,14 @@ final class GenerateClusterCommand extends CtlCommand {
         Map<String, Object> settings =
                 DynamicConfig.patch(DynamicConfig.patch(paths(), dcs), written);
         return new ClusterSpec(name, nodes, clientHosts, configDir, section, settings)
-                .withDefaults(!asynchronous);
+                .withDefaults(!asynchronous)
+                .with(sections());
+    }
+
+    private List<Section> sections() {
+        List<Section> sections = new ArrayList<>();
+        sshUser.ifPresent(user -> sections.add(new SshOptions(Map.of("user", user))));
+        return sections;
     }
 
     private Map<String, Object> paths() {

@@ -11,6 +11,7 @@ import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
@@ -21,6 +22,9 @@ import java.util.Optional;
 
 /** Turns maintenance mode on or off, and waits for the members if asked to. */
 public final class PauseFlow {
+    /** What {@code apply} writes to {@code pause}. It ends no other pause, such as {@code true}. */
+    public static final String BY_APPLY = "on";
+
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     /** Matriarch's members follow at once. The wait doubles up to {@link #LOOK}, for Patroni's. */
@@ -38,9 +42,14 @@ public final class PauseFlow {
         this.pause = pause;
     }
 
+    public static boolean isPausedByApply(ClusterView view) {
+        return BY_APPLY.equals(view.config().orElse(Map.of()).get("pause"));
+    }
+
     public Verdict run(boolean wait) throws InterruptedException {
         ClusterPicture picture = session.current();
-        if (isDone(picture)) {
+        // The operator takes over the pause of apply, which would otherwise end it.
+        if (isDone(picture) && !isPausedByApply(picture.view())) {
             throw new CtlError(pause ? "Cluster is already paused" : "Cluster is not paused");
         }
         RetainedConfig.of(picture, session.api())

@@ -10,8 +10,11 @@ import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.config.value.Problem;
 import io.matriarch.engine.plugin.DcsProviders;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -51,6 +54,7 @@ public final class ClusterCheck {
                         ? PlugIns.NONE
                         : DcsProviders.find(ConfiguredSessions.home()).plugIns();
         check.checkCommonAddresses();
+        check.checkSites();
         cluster.members().forEach(member -> check.checkMember(member, plugIns));
         return List.copyOf(check.problems);
     }
@@ -87,6 +91,28 @@ public final class ClusterCheck {
                                                 + " cannot be the same for all members; remove it, because it follows from each member's host");
                             }
                         });
+    }
+
+    private void checkSites() {
+        Map<String, String> spellings = new HashMap<>();
+        for (ClusterNode node : cluster.nodes()) {
+            node.site()
+                    .ifPresent(
+                            site -> {
+                                String first =
+                                        spellings.computeIfAbsent(
+                                                site.toLowerCase(Locale.ROOT)
+                                                        .replaceAll("[_.-]", ""),
+                                                key -> site);
+                                if (!first.equals(site)) {
+                                    add(
+                                            Problem.Grade.WARNING,
+                                            "",
+                                            "\"%s\" and \"%s\" count as two sites; if they are one, use one spelling"
+                                                    .formatted(first, site));
+                                }
+                            });
+        }
     }
 
     private void checkMember(ClusterNode member, PlugIns plugIns) {

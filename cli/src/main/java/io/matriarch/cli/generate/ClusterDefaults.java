@@ -1,5 +1,8 @@
 package io.matriarch.cli.generate;
 
+import io.matriarch.engine.config.declared.Declarations;
+import io.matriarch.engine.config.dynamic.ConfigText;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -16,6 +19,7 @@ final class ClusterDefaults {
     static final List<Object> INITDB =
             List.of(
                     Map.of("encoding", "UTF8"),
+                    Map.of("locale", "C.UTF-8"),
                     "data-checksums",
                     Map.of("auth-local", "peer"),
                     Map.of("auth-host", SCRAM));
@@ -59,6 +63,17 @@ final class ClusterDefaults {
                 "restapi", Map.of("authentication", login("admin")),
                 "bootstrap", Map.of("dcs", dynamic(cluster, synchronous), "initdb", INITDB),
                 "postgresql", postgresql);
+    }
+
+    /** Whether {@code generate cluster} can have written the setting with this path. */
+    static boolean isGenerated(String path) {
+        ClusterNode node = ClusterNode.parse("member=host@site", false, ClusterNode.Ports.DEFAULT);
+        ClusterSpec sample =
+                new ClusterSpec(
+                        "sample", List.of(node), List.of(), Path.of("/etc"), "etcd3", Map.of());
+        return path.matches("postgresql\\.(bin|data)_dir")
+                || Declarations.stores().contains(path.split("\\.")[0])
+                || ConfigText.flat(of(sample, true)).containsKey(path);
     }
 
     private static Map<String, Object> dynamic(ClusterSpec cluster, boolean synchronous) {

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -72,6 +73,7 @@ public final class ClusterDirectory {
                     render(cluster, CaFiles.create(cluster.name(), now), Renewal.CERTIFICATES)
                             .changed();
             files.put(ClusterSpecFile.NAME, ClusterSpecFile.text(cluster));
+            files.put(Revision.FILE, Revision.FIRST.text());
             PrivateFiles.create(directory, files);
         } catch (IOException | GeneralSecurityException e) {
             throw failure("create the cluster's files", e);
@@ -122,6 +124,27 @@ public final class ClusterDirectory {
         } catch (IOException e) {
             throw failure("delete the files that are no longer used", e);
         }
+    }
+
+    /** Empty in a directory of an earlier release. */
+    public Optional<Revision> revision() {
+        Path file = directory.resolve(Revision.FILE);
+        try {
+            return Files.exists(file)
+                    ? Optional.of(
+                            Revision.parse(EncodedText.readLimited(file))
+                                    .orElseThrow(
+                                            () ->
+                                                    new IOException(
+                                                            "it is damaged; delete it if this is the newest copy of the directory")))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw failure("read " + Revision.FILE, e);
+        }
+    }
+
+    public void record(Revision revision) {
+        write(Map.of(Revision.FILE, revision.text()));
     }
 
     /** Keeps a copy that the operator has made, and a directory with other files. */

@@ -26,7 +26,8 @@ final class ClusterSpecFile {
             """;
 
     /** Reads each optional section from the top level of the file, by its key. */
-    private static final Map<String, Function<Fields, Section>> SECTIONS = new TreeMap<>(Map.of());
+    private static final Map<String, Function<Fields, Section>> SECTIONS =
+            new TreeMap<>(Map.of("ssh", SshOptions::read));
 
     private final Places places;
     private final List<Problem> problems = new ArrayList<>();
@@ -72,12 +73,22 @@ final class ClusterSpecFile {
      * @param refused the grades of the problems that are errors, and not warnings
      */
     static ClusterSpec read(Path path, Set<Problem.Grade> refused, Consumer<String> warnings) {
-        SettingsFile file = SettingsFile.read(path, warnings);
+        SettingsFile file = SettingsFile.read(path, warnings, ClusterSpecFile::isEssential);
         ClusterSpecFile reader = new ClusterSpecFile(file.places());
         ClusterSpec cluster = reader.cluster(file.values());
         reader.problems.addAll(ClusterCheck.problems(cluster, reader::placeOfSetting));
         ClusterCheck.report(reader.problems, refused, warnings);
         return cluster;
+    }
+
+    /** Whether the path is a member, a part of a section, or a setting that was generated. */
+    private static boolean isEssential(String path) {
+        String[] parts = path.split("\\.", 2);
+        return path.startsWith("members.name=")
+                || SECTIONS.containsKey(parts[0])
+                || parts[0].equals("settings")
+                        && parts.length == 2
+                        && ClusterDefaults.isGenerated(parts[1]);
     }
 
     private String placeOfSetting(String path) {

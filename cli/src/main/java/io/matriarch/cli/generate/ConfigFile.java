@@ -88,6 +88,14 @@ public record ConfigFile(String text, Map<String, Object> settings, Map<String, 
                 .toList();
     }
 
+    /** One line for each setting, without secrets. */
+    public String listing() {
+        ConfigFile empty = new ConfigFile("", Map.of(), Map.of());
+        return changesTo(empty).stream()
+                .map(path -> path + ": " + show(path, empty) + "\n")
+                .collect(Collectors.joining());
+    }
+
     /** Of a list, only the items that the other file lacks, unless just their order differs. */
     private String show(String path, ConfigFile other) {
         if (!settings.containsKey(path)) {

@@ -27,7 +27,20 @@ public final class NewClusterSettings {
         }
         if (valueAt(settings, "bootstrap.initdb").orElse(null) instanceof List<?> options) {
             List<Object> all = new ArrayList<>(options);
+            boolean otherEncoding =
+                    options.stream()
+                            .anyMatch(
+                                    own ->
+                                            name(own).equals("encoding")
+                                                    && !own.toString()
+                                                            .matches("(?i).*(utf|unicode).*"));
             ClusterDefaults.INITDB.stream()
+                    // Only this locale works with every encoding.
+                    .map(
+                            usual ->
+                                    otherEncoding && name(usual).equals("locale")
+                                            ? Map.of("locale", "C")
+                                            : usual)
                     .filter(usual -> options.stream().noneMatch(own -> replaces(own, usual)))
                     .forEach(all::add);
             settings = DynamicConfig.patch(settings, nested("bootstrap.initdb", all));

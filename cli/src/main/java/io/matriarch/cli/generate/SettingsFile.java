@@ -6,6 +6,7 @@ import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.config.value.YamlLimits;
 import io.matriarch.engine.config.value.YamlText;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -13,9 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 
@@ -33,6 +37,13 @@ public record SettingsFile(Map<String, Object> values, Places places) {
             "(?s)(?<=not valid YAML: ).*(undefined alias|[ (]tag).*";
 
     public static SettingsFile read(Path file, Consumer<String> warnings) {
+        return read(file, warnings, path -> false);
+    }
+
+    /**
+     * @param essential whether it is an error if a duplicate key loses this path
+     */
+    static SettingsFile read(Path file, Consumer<String> warnings, Predicate<String> essential) {
         if (Files.notExists(file)) {
             throw new CtlError("Could not read \"%s\": it does not exist".formatted(file));
         }
@@ -49,14 +60,49 @@ public record SettingsFile(Map<String, Object> values, Places places) {
         if (!(yaml.value() instanceof Map<?, ?> map)) {
             throw new CtlError(file + " must be a YAML mapping");
         }
+        YamlMistakes mistakes =
+                new YamlMistakes(text, literalLoader().compose(new StringReader(text)));
+        mistakes.duplicates.forEach(duplicate -> refuseLoss(file, duplicate, essential));
         yaml.warnings().forEach(warnings);
+        mistakes.cutSecrets.forEach(
+                (path, line) ->
+                        warnings.accept(
+                                "%s ends before the \"#\", which begins a comment (%s:%d); put the value in quotes"
+                                        .formatted(path, file, line)));
         Places places = new Places(yaml.places(), file.toString());
         return new SettingsFile(
-                new Reading(places, warnings).mapping("", map, literal(text)), places);
+                new Reading(places, warnings).mapping("", map, literalLoader().load(text)), places);
     }
 
-    /** The document with each scalar as the text that was written. */
-    private static Object literal(String text) {
+    static boolean isSecret(String path) {
+        return SECRET_KEY.matcher(path.substring(path.lastIndexOf('.') + 1)).matches();
+    }
+
+    private static void refuseLoss(
+            Path file, YamlMistakes.Duplicate duplicate, Predicate<String> essential) {
+        String lost =
+                duplicate.lost().stream()
+                        .filter(essential)
+                        .map(path -> path.replace("members.name=", "the member "))
+                        .distinct()
+                        .collect(Collectors.joining(", "));
+        if (!lost.isEmpty()) {
+            throw new CtlError(
+                    "Could not read %s: %s is set in line %d and again in line %d, which would drop %s; %s"
+                            .formatted(
+                                    file,
+                                    duplicate.path(),
+                                    duplicate.firstLine(),
+                                    duplicate.secondLine(),
+                                    lost,
+                                    duplicate.path().endsWith(".name")
+                                            ? "begin each entry of the list with a dash"
+                                            : "merge the two"));
+        }
+    }
+
+    /** Loads each scalar as the text that was written. */
+    private static Yaml literalLoader() {
         Resolver onlyMerges =
                 new Resolver() {
                     @Override
@@ -66,7 +112,7 @@ public record SettingsFile(Map<String, Object> values, Places places) {
                 };
         LoaderOptions options = YamlLimits.options();
         options.setWarnOnDuplicateKeys(false);
-        return YamlLimits.loader(options, onlyMerges).load(text);
+        return YamlLimits.loader(options, onlyMerges);
     }
 
     /** Walks the parsed document and the literal one together. */
@@ -77,7 +123,7 @@ public record SettingsFile(Map<String, Object> values, Places places) {
                 String key = String.valueOf(entry.getKey());
                 String path = prefix + key;
                 Object written = literal instanceof Map<?, ?> map ? map.get(key) : null;
-                boolean secret = SECRET_KEY.matcher(key).matches();
+                boolean secret = isSecret(key);
                 if (entry.getValue() == null && "".equals(written)) {
                     String message = "%s has no value (%s)".formatted(path, places.of(path));
                     if (secret) {

@@ -37,6 +37,16 @@ property() {
     systemctl show --property "$1" --value matriarch
 }
 
+# Another process can get the same PID, but not the same start time in the same boot.
+process_id() {
+    echo "$pid $(sed 's/.*) //' "/proc/$pid/stat" | cut -d ' ' -f 20) $(cat /proc/sys/kernel/random/boot_id)"
+}
+
+# Earlier releases have written only the PID.
+restart_is_due() {
+    [ "$pid" != 0 ] && grep -qsxF -e "$(process_id)" -e "$pid" "$target/.restart-due"
+}
+
 # facts BIN_DIR DATA_DIR PORT PARAMETERS; all are empty for a witness
 facts() {
     pid=0
@@ -50,7 +60,7 @@ facts() {
     fi
     if [ "$pid" != 0 ]; then
         echo yes | fact running
-        if grep -qsx "$pid" "$target/.restart-due" || [ -n "$(find "/proc/$pid/fd" -lname '*.jar* (deleted)' 2>/dev/null)" ]; then
+        if restart_is_due || [ -n "$(find "/proc/$pid/fd" -lname '*.jar* (deleted)' 2>/dev/null)" ]; then
             echo yes | fact outdated
         fi
     fi
@@ -62,6 +72,7 @@ facts() {
         [ ! -e "$target/.reload-due" ] || echo yes | fact reload_due
         [ ! -e "$target/.parameters-due" ] || fact parameters_due <"$target/.parameters-due"
         [ ! -e "$target/.paused-by-apply" ] || echo yes | fact paused
+        [ ! -e "$target/.revision" ] || fact revision <"$target/.revision"
     fi
     [ -z "$2" ] || postgres_facts "$@"
 }
@@ -94,13 +105,24 @@ postgres_facts() {
     fi
 }
 
+# missing_locales BIN_DIR LOCALE...: PostgreSQL tests each one as it would at its start.
+missing_locales() {
+    postgres=${1:+$1/}postgres
+    shift
+    : >"$work/postgresql.conf"
+    for locale; do
+        "$postgres" -C lc_time -D "$work" --lc_time="$locale" >/dev/null 2>&1 || printf %s "$locale" | fact missing
+    done
+}
+
 # install_files OPTION keep|reload|restart PARAMETERS (NAME CONTENT)...
 install_files() {
     option=$1
     pid=$(property MainPID)
+    restart_is_due || rm -f "$target/.restart-due"
     if [ "$pid" != 0 ] && [ "$2" != keep ]; then
         touch "$target/.reload-due"
-        [ "$2" != restart ] || echo "$pid" >"$target/.restart-due"
+        [ "$2" != restart ] || process_id >"$target/.restart-due"
         [ -z "$3" ] || printf '%s\n' "$3" >>"$target/.parameters-due"
     fi
     shift 3
@@ -118,16 +140,23 @@ install_files() {
 
 start() {
     systemctl restart matriarch || fail "$(journalctl --unit matriarch --lines 10 --output cat)"
+    rm -f "$target/.restart-due"
 }
 
-# Without its configuration, the former member cannot start by accident.
+# retire LISTING PGPASS: without its configuration, the former member cannot start by accident. That file goes last, because it
+# tells a repeated run that this step is due.
 retire() {
     systemctl --quiet disable --now matriarch
-    [ ! -e "$config" ] || mv -f "$config" "$config.removed"
+    [ -e "$config" ] || return 0
+    printf %s "$1" >"$config.removed"
+    home=$(getent passwd "$(property User)" | cut -d : -f 6)
+    (cd "$target" && rm -f -- "${2:-$home/pgpass}" member.pem "$config.edited" .revision .*-due .paused-by-apply "$config")
 }
 
+# mark FILE CONTENT
 mark() {
-    touch "$target/$1"
+    (umask 022 && mkdir -p "$target")
+    printf %s "$2" >"$target/$1"
 }
 
 unmark() {
@@ -141,6 +170,7 @@ sql() {
     PGPORT=$(sed -n 4p "$data/postmaster.pid")
     export PGPORT PGUSER="$5" PGDATABASE=postgres PGCLIENTENCODING=UTF8 PGCONNECT_TIMEOUT=10
     export PGOPTIONS='-c standard_conforming_strings=on -c default_transaction_read_only=off -c log_statement=none -c log_min_duration_statement=-1 -c log_min_error_statement=log'
+    PGOPTIONS="$PGOPTIONS -c pg_stat_statements.track_utility=off -c pgaudit.log=none"
     shift 5
     [ -z "$socket" ] || ! run_psql runuser -u "$(stat -Lc %U "$data")" -- "$psql" -h "$socket" || return 0
     for password; do
@@ -151,5 +181,5 @@ sql() {
 }
 
 run_psql() {
-    printf '%s\n' "$statements" | "$@" -XqAtw -1 -f - -v ON_ERROR_STOP=1 -v VERBOSITY=terse >"$work/rows" && fact rows <"$work/rows"
+    printf '%s\n' "$statements" | "$@" -XqAtw -f - -v ON_ERROR_STOP=1 -v VERBOSITY=terse >"$work/rows" && fact rows <"$work/rows"
 }

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Hosts and Raft voters in memory, on which the steps of a plan take effect. A node is written as
- * its name and the number of its host, such as {@code a1}, and a witness as {@code a1w}.
+ * its name and the number of its host, such as {@code a1}, a witness as {@code a1w}, and a site as
+ * {@code a1@east}.
  */
 final class ModelCluster {
     static final int HOSTS = 6;
@@ -43,6 +44,7 @@ final class ModelCluster {
     final Map<String, Object> dynamic = new HashMap<>(Map.of("synchronous_mode", true));
     Map<String, Object> settings = Map.of();
     List<String> staleRoles = List.of();
+    Set<String> skipped = Set.of();
     Renewal renewal = Renewal.NONE;
 
     private final ClusterDirectory directory;
@@ -68,8 +70,8 @@ final class ModelCluster {
                         .map(
                                 it ->
                                         ClusterNode.parse(
-                                                it.charAt(0) + "=h" + it.charAt(1),
-                                                it.endsWith("w"),
+                                                it.replaceFirst("(.)(.)w?", "$1=h$2"),
+                                                it.matches("..w.*"),
                                                 ClusterNode.Ports.DEFAULT))
                         .toList();
         return new ClusterSpec(
@@ -104,6 +106,7 @@ final class ModelCluster {
                 directory.render(spec(nodes, DynamicConfig.patch(defaults, settings)), renewal);
         List<Node> wanted =
                 files.cluster().nodes().stream()
+                        .filter(it -> !skipped.contains(it.name()))
                         .map(
                                 it ->
                                         new Node(

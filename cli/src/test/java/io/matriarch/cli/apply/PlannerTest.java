@@ -2,7 +2,9 @@ package io.matriarch.cli.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.Renewal;
+import io.matriarch.cli.generate.Revision;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +102,85 @@ class PlannerTest {
         assertThat(plan("a1 b2w c3w").obstacles).anyMatch(it -> it.contains("commits would wait"));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            a1@e b2@f c3@g           | a1@e b2@f c3@g d4@e      | loss of site e stops all writes: only 2 of 4 Raft voters
+            a1@e b2@f c3@g           | a1@e b2@f c3@f           | loss of site f stops all writes: only 1 of 3
+            a1@e b2@f c3w@g          | a1@e b2w@f c3w@g d4@e e5w | loss of site e stops all writes: no member elsewhere
+            a1 b2 c3 d4 e5           | a1 b2 c3 d4              | falls from 2 to 1
+            a1@e b2@f c3@g           | a1@e b2@f c3@g d4@e e5@f | ''
+            a1@e b2@e c3@f           | a1@e b2@e c3@f d4@e      | ''
+            a1 b2 c3                 | a1 b2 c3w                | ''
+            """)
+    void warnsIfTheClusterWouldSurviveLess(
+            String before, String after, String warning, @TempDir Path directory) {
+        cluster = new ModelCluster(directory.resolve("other"), before);
+        List<String> warnings =
+                plan(after).warnings.stream().filter(it -> it.contains("all writes")).toList();
+        assertThat(warnings)
+                .hasSize(warning.isEmpty() ? 0 : 1)
+                .allMatch(it -> it.contains(warning));
+    }
+
+    @Test
+    void skipsAHostThatIsDownAndCompletesItLater() {
+        Map<String, String> down = cluster.hosts.remove("h3");
+        cluster.renewal = Renewal.CERTIFICATES;
+        cluster.skipped = Set.of("c");
+        cluster.hosts.get("h2").put("outdated", "yes");
+        assertThat(steps(SAME))
+                .as("c keeps its vote, and nothing restarts")
+                .isEqualTo("Install ab");
+        Facts facts = cluster.facts(SAME);
+        Planner.plan(facts, false).steps.forEach(step -> cluster.run(step, facts));
+
+        cluster.hosts.put("h3", down);
+        cluster.renewal = Renewal.NONE;
+        cluster.skipped = Set.of();
+        assertThat(steps(SAME)).isEqualTo("Install c, Pause, RestartDaemon b, Resume");
+    }
+
+    @Test
+    void refusesToSkipWhereThatIsNotSafe() {
+        cluster.skipped = Set.of("c");
+        assertThat(plan("a1 c3").obstacles)
+                .anyMatch(it -> it.contains("cannot be removed while c"));
+        cluster.staleRoles = List.of("rewind_user");
+        assertThat(plan(SAME).obstacles)
+                .anyMatch(it -> it.contains("would keep the old passwords"));
+        cluster.hosts.values().forEach(Map::clear);
+        assertThat(plan(SAME).obstacles).anyMatch(it -> it.contains("the only copy"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            2 x | 2 x | false | none
+            3 y | 2 x | false | none
+            1 w | 2 x | false | refusal
+            2 y | 2 x | false | refusal
+            1 w | 2 x | true  | warning
+            ''  | 2 x | false | warning
+            """)
+    void anOutdatedDirectoryUndoesNothing(
+            String directory, String host, boolean allowed, String result) {
+        for (String nodes : List.of(SAME, SAME + " d4")) {
+            ApplyPlan plan = plan(nodes);
+            plan.checkRevision(
+                    Revision.parse(directory), Revision.parse(host).stream().toList(), allowed);
+            String expected = nodes.equals(SAME) ? "none" : result;
+            assertThat(plan.obstacles.toString().contains("another copy"))
+                    .isEqualTo(expected.equals("refusal"));
+            assertThat(plan.warnings.toString().contains("another copy"))
+                    .isEqualTo(expected.equals("warning"));
+        }
+    }
+
     @Test
     void createsNoDatabaseWhileAnyHostHasData() {
         cluster.hosts.get("h1").clear();
@@ -144,7 +225,7 @@ class PlannerTest {
         assertThat(plan("a1 b2").obstacles).anyMatch(it -> it.contains("maintenance mode"));
         cluster.hosts.get("h2").put("paused", "yes");
         assertThat(steps(SAME)).doesNotContain("Resume");
-        cluster.dynamic.put("pause", StepRunner.OWN_PAUSE);
+        cluster.dynamic.put("pause", PauseFlow.BY_APPLY);
         assertThat(steps(SAME)).endsWith("Resume");
     }
 
