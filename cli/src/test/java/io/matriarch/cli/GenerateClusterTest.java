@@ -125,6 +125,10 @@ class GenerateClusterTest {
             a=h1 b=H1 c=h3          | "h1" is already in use
             a=h1@east b=h2 c=h3     | Only some members have a site
             a=h1 --rest-port 5432   | three different numbers
+            a=h1 --database x=      | 1 to 63 bytes
+            a=h1 --database pg_x    | PostgreSQL reserves
+            a=h1 --database x=replicator | the daemons use it
+            a=h1 --database x --database x=y | listed twice
             a=h1 --days 0           | at least 1
             a=h1 --days 9999        | The CA expires
             a=h1 --data-dir data    | absolute

@@ -135,6 +135,9 @@ public record Apply(
             return planAndRun(ssh, Renewal.NONE, false);
         }
         facts.sections().forEach(section -> section.summary().forEach(console::line));
+        if (!plan.awaitsRestore && !facts.isStandbyCluster()) {
+            new ClientLogins(console, facts.files(), directory.path()).print();
+        }
         if (facts.files().caStep() == Renewal.ADD_CA) {
             console.line(
                     "The members trust the old and the new CA. Give all clients this bundle, which is in %s, and then run apply with --switch-ca:"

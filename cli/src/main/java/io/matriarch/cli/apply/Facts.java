@@ -7,6 +7,7 @@ import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.Revision;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.rest.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +44,20 @@ record Facts(
         return files.cluster().nodes().stream()
                 .filter(spec -> nodes.stream().noneMatch(node -> node.spec().equals(spec)))
                 .toList();
+    }
+
+    boolean isStandbyCluster() {
+        return cluster.view()
+                .filter(view -> view.config().isPresent())
+                .map(view -> ClusterSettings.of(view).otherSite().isPresent())
+                .orElseGet(
+                        () ->
+                                nodes.stream()
+                                        .flatMap(node -> node.wanted().settings().keySet().stream())
+                                        .anyMatch(
+                                                path ->
+                                                        path.startsWith(
+                                                                "bootstrap.dcs.standby_cluster.")));
     }
 
     /** Of the directories that have last changed the hosts. */

@@ -35,7 +35,8 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String
     private static final String DATA_DIR = "postgresql.data_dir";
 
     /** The survey of each section, in the order of their steps. */
-    private static final List<BiFunction<Ssh, Facts, SectionPlanner>> SECTIONS = List.of();
+    private static final List<BiFunction<Ssh, Facts, SectionPlanner>> SECTIONS =
+            List.of(DatabasePlanner::survey);
 
     Facts take() throws InterruptedException {
         List<Node> nodes =

@@ -3,6 +3,7 @@ package io.matriarch.cli.command;
 import io.matriarch.cli.apply.Apply;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.Databases;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
@@ -52,6 +53,12 @@ final class ApplyCommand extends CtlCommand {
                     "Use this directory although another copy of it has changed the cluster since.")
     private boolean allowOutdated;
 
+    @Option(
+            names = "--new-password",
+            paramLabel = "OWNER",
+            description = "Generate a new password for the owner of a database. Can be repeated.")
+    private List<String> renewed = new ArrayList<>();
+
     @Override
     Verdict act() throws InterruptedException {
         if (timeout < 1) {
@@ -75,7 +82,12 @@ final class ApplyCommand extends CtlCommand {
                             warn(text);
                             warnings.add(text);
                         });
-        return new Apply(surroundings(), directory, cluster, warnings, options)
+        return new Apply(
+                        surroundings(),
+                        directory,
+                        Databases.renewing(cluster, Set.copyOf(renewed)),
+                        warnings,
+                        options)
                 .run(arguments.renewal(false));
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.cli.generate.ClusterCheck;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.Databases;
 import io.matriarch.cli.generate.NewClusterSettings;
 import io.matriarch.cli.generate.PostgresPaths;
 import io.matriarch.cli.generate.Section;
@@ -42,6 +43,13 @@ final class GenerateClusterCommand extends CtlCommand {
             description =
                     "A member: its name, its IP address or host name, and optionally its site.")
     private List<String> members;
+
+    @Option(
+            names = "--database",
+            paramLabel = "NAME[=OWNER]",
+            description =
+                    "A database for an application, and its owner (default: the same name), who gets a random password. Can be repeated.")
+    private List<String> databases = new ArrayList<>();
 
     @Option(
             names = "--witness",
@@ -188,6 +196,11 @@ final class GenerateClusterCommand extends CtlCommand {
     private List<Section> sections() {
         List<Section> sections = new ArrayList<>();
         sshUser.ifPresent(user -> sections.add(new SshOptions(Map.of("user", user))));
+        if (!databases.isEmpty()) {
+            sections.add(
+                    new Databases(
+                            databases.stream().map(Databases.Database::parse).toList(), Set.of()));
+        }
         return sections;
     }
 

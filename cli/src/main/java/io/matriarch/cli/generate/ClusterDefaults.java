@@ -117,8 +117,12 @@ final class ClusterDefaults {
     }
 
     private static Map<String, Object> login(String username) {
+        return Map.of("username", username, "password", newPassword());
+    }
+
+    static String newPassword() {
         byte[] password = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(password);
-        return Map.of("username", username, "password", HexFormat.of().formatHex(password));
+        return HexFormat.of().formatHex(password);
     }
 }

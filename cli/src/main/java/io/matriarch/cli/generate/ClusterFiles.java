@@ -35,6 +35,11 @@ public record ClusterFiles(
         return contents.get(path(node, name));
     }
 
+    /** The password of a database's owner. */
+    public String passwordOf(String owner) {
+        return PasswordFile.password(contents.get(PasswordFile.name(owner)));
+    }
+
     /** The files that are missing on disk, or differ. */
     public Map<String, String> changed() {
         Map<String, String> changed = new LinkedHashMap<>(contents);

@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** An optional top-level key of {@code cluster.yml}, such as {@code backup}. */
 public interface Section {
@@ -32,6 +33,11 @@ public interface Section {
     /** More names and addresses for the members' certificates. */
     default List<String> clientHosts() {
         return List.of();
+    }
+
+    /** An address at which clients always reach the primary. */
+    default Optional<String> primaryAddress() {
+        return Optional.empty();
     }
 
     /** More files for the cluster's directory, by their paths there. Writes nothing. */

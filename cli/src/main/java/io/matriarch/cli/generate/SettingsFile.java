@@ -30,7 +30,8 @@ import org.yaml.snakeyaml.resolver.Resolver;
  */
 public record SettingsFile(Map<String, Object> values, Places places) {
     private static final Pattern SECRET_KEY = Pattern.compile(".*password|token");
-    private static final Set<String> NAME_KEYS = Set.of("username", "name", "cluster", "site");
+    private static final Set<String> NAME_KEYS =
+            Set.of("username", "name", "cluster", "site", "owner");
 
     /** The parser's message for a password that begins with a special character quotes it. */
     private static final String QUOTED_VALUE =

@@ -170,7 +170,7 @@ sql() {
     PGPORT=$(sed -n 4p "$data/postmaster.pid")
     export PGPORT PGUSER="$5" PGDATABASE=postgres PGCLIENTENCODING=UTF8 PGCONNECT_TIMEOUT=10
     export PGOPTIONS='-c standard_conforming_strings=on -c default_transaction_read_only=off -c log_statement=none -c log_min_duration_statement=-1 -c log_min_error_statement=log'
-    PGOPTIONS="$PGOPTIONS -c pg_stat_statements.track_utility=off -c pgaudit.log=none"
+    PGOPTIONS="$PGOPTIONS -c search_path=pg_catalog -c pg_stat_statements.track_utility=off -c pgaudit.log=none"
     shift 5
     [ -z "$socket" ] || ! run_psql runuser -u "$(stat -Lc %U "$data")" -- "$psql" -h "$socket" || return 0
     for password; do

@@ -8,6 +8,7 @@ import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.Renewal;
+import io.matriarch.cli.generate.Section;
 import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
@@ -45,6 +46,7 @@ final class ModelCluster {
     Map<String, Object> settings = Map.of();
     List<String> staleRoles = List.of();
     Set<String> skipped = Set.of();
+    List<Section> sections = List.of();
     Renewal renewal = Renewal.NONE;
 
     private final ClusterDirectory directory;
@@ -103,7 +105,9 @@ final class ModelCluster {
 
     Facts facts(String nodes) {
         ClusterFiles files =
-                directory.render(spec(nodes, DynamicConfig.patch(defaults, settings)), renewal);
+                directory.render(
+                        spec(nodes, DynamicConfig.patch(defaults, settings)).with(sections),
+                        renewal);
         List<Node> wanted =
                 files.cluster().nodes().stream()
                         .filter(it -> !skipped.contains(it.name()))

@@ -1,0 +1,93 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.generate.ClusterFiles;
+import io.matriarch.cli.generate.Databases;
+import io.matriarch.cli.generate.Databases.Database;
+import io.matriarch.cli.terminal.Console;
+import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import org.postgresql.Driver;
+
+/** Logs in from this host with each database's connection strings, and prints them. */
+record ClientLogins(Console console, ClusterFiles files, Path directory) {
+    private static final int TIMEOUT_SECONDS = 30;
+
+    void print() throws InterruptedException {
+        for (Database database :
+                files.cluster()
+                        .section(Databases.class)
+                        .map(Databases::entries)
+                        .orElse(List.of())) {
+            print(ConnectionString.candidates(files.cluster(), database, directory));
+        }
+    }
+
+    private void print(List<ConnectionString> candidates) throws InterruptedException {
+        ConnectionString string = candidates.get(0);
+        Optional<String> failure = withJdbc(string);
+        if (failure.isPresent() && candidates.size() > 1) {
+            console.line(
+                    "Warning: could not log in at %s, so the connection strings name all members: %s"
+                            .formatted(string.servers().get(0), failure.get()));
+            print(candidates.subList(1, candidates.size()));
+            return;
+        }
+        console.line("");
+        console.line(
+                "Connect to the database \"%s\" (the password is in %s):"
+                        .formatted(string.database().name(), string.passwordFile()));
+        print("libpq", string.libpq(), withPsql(string));
+        print("JDBC", string.jdbc(), failure);
+    }
+
+    private void print(String driver, String string, Optional<String> failure) {
+        console.line(
+                "  %s, %s:"
+                        .formatted(
+                                driver,
+                                failure.map(reason -> "not verified (" + reason + ")")
+                                        .orElse("login verified")));
+        console.line("    " + string);
+    }
+
+    private Optional<String> withJdbc(ConnectionString string) {
+        Properties login = new Properties();
+        login.setProperty("password", files.passwordOf(string.database().owner()));
+        login.setProperty("loginTimeout", Integer.toString(TIMEOUT_SECONDS));
+        try {
+            new Driver().connect(string.jdbc(), login).close();
+            return Optional.empty();
+        } catch (SQLException e) {
+            return Optional.of(YamlText.oneLine(e.getMessage()));
+        }
+    }
+
+    /** Without the operator's variables, such as PGPASSWORD, which an application does not have. */
+    private static Optional<String> withPsql(ConnectionString string) throws InterruptedException {
+        ProcessBuilder command =
+                new ProcessBuilder("psql", "-XqAtw", "-d", string.libpq(), "-c", "")
+                        .redirectOutput(Redirect.DISCARD);
+        command.environment().keySet().removeIf(name -> name.startsWith("PG"));
+        try {
+            Process psql = command.start();
+            if (!psql.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                psql.destroy();
+                return Optional.of("psql has not logged in within " + TIMEOUT_SECONDS + " s");
+            }
+            String errors =
+                    new String(psql.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+            return Optional.of(YamlText.oneLine(errors)).filter(any -> psql.exitValue() != 0);
+        } catch (IOException e) {
+            return Optional.of("could not run psql on this host: " + ErrorText.of(e));
+        }
+    }
+}

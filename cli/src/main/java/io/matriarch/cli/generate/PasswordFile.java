@@ -1,0 +1,32 @@
+package io.matriarch.cli.generate;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The password of a database's owner, in the format of {@code .pgpass}, which libpq and JDBC read.
+ */
+public final class PasswordFile {
+    private static final String FIELD = "(?:\\\\.|[^:\\\\\\r\\n])*+";
+    private static final Pattern LINE =
+            Pattern.compile("(?m)^(?!#)(?:" + FIELD + ":){4}(" + FIELD + ")");
+
+    private PasswordFile() {}
+
+    /** Its name in the cluster's directory. */
+    public static String name(String owner) {
+        return URLEncoder.encode(owner, StandardCharsets.UTF_8) + ".pgpass";
+    }
+
+    static String text(String owner, String password) {
+        return "*:*:*:%s:%s\n".formatted(owner.replaceAll("[:*\\\\]", "\\\\$0"), password);
+    }
+
+    /** That of the first entry; empty text if there is none. */
+    public static String password(String text) {
+        Matcher line = LINE.matcher(text);
+        return line.find() ? line.group(1).replaceAll("\\\\(.)", "$1") : "";
+    }
+}
