@@ -16,9 +16,9 @@ final class RestApiRules {
     private static final String TEXT_READERS =
             "ClusterConnections|FailoverFlow|PeerProbe|ProcedureApi|ReinitCommand|Overview";
 
-    /** They parse a request body, a DCS key or a query result. */
+    /** They parse a request body, a DCS key, a query result or the output of pgBackRest. */
     private static final String OTHER_JSON =
-            "RequestBody|RestoreService|ClusterPicture|SilentStore|QueryResult|DocumentPrinter";
+            "RequestBody|RestoreService|ClusterPicture|SilentStore|QueryResult|DocumentPrinter|RepositoryListing";
 
     private RestApiRules() {}
 

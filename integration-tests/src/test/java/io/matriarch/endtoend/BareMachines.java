@@ -45,7 +45,10 @@ final class BareMachines implements AutoCloseable {
             """
             for group in "${@:3}"; do mkdir "$group"; echo 0 >"$group/cgroup.procs"; done
             mount -t tmpfs tmpfs /run
+            # All machines have this directory in common, like a network file system.
+            mkdir -p "$2/../shared"
             exec systemd-nspawn --quiet --boot --register=no --keep-unit --link-journal=no \\
+                --bind "$(realpath "$2/../shared"):/mnt/shared" \\
                 --resolv-conf=off --console=passive --machine "$0" --directory "$2/root"
             """;
 

@@ -16,6 +16,10 @@ import java.util.function.Predicate;
 final class ApplyPlan {
     final Set<String> obstacles = new LinkedHashSet<>();
     final Set<String> warnings = new LinkedHashSet<>();
+
+    /** Obstacles that {@code --overwrite} removes. */
+    final Set<String> edits = new LinkedHashSet<>();
+
     final List<Step> steps = new ArrayList<>();
 
     /** The nodes on which each setting or file changes. */

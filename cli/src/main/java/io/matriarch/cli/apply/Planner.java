@@ -42,6 +42,7 @@ final class Planner {
         facts.sections().forEach(section -> section.check(plan));
         if (!overwrite) {
             plan.obstacles.addAll(facts.files().edits());
+            plan.obstacles.addAll(plan.edits);
         }
         if (plan.obstacles.isEmpty()) {
             facts.nodes().forEach(checks::checkData);
@@ -56,7 +57,9 @@ final class Planner {
             plan.add(new Step.WriteFiles());
         }
         facts.sections().forEach(section -> section.beforeMembers(plan));
-        if (facts.systemId().isEmpty()) {
+        // An external DCS still has the system ID after the loss of all members.
+        if (facts.systemId().isEmpty()
+                || facts.sections().stream().anyMatch(SectionPlanner::awaitsRestore)) {
             firstStart();
         } else if (facts.cluster().outage().isEmpty()
                 || facts.leaderHasLostItsAddress() && !facts.needsNewPasswords()) {
