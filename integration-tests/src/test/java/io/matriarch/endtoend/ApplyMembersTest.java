@@ -15,11 +15,15 @@ class ApplyMembersTest extends ApplyFixture {
     @Test
     void changesTheMembersUnderWrites() throws Exception {
         refusesHostsThatAreNotReady();
-        hosts.admin(APPLY + "-o User=deploy");
+        hosts.edit(text -> text + "ssh: {user: deploy}\n");
+        hosts.admin(APPLY);
+        assertThat(hosts.on("node1", "journalctl -u ssh")).containsOnlyOnce("Accepted publickey for deploy");
+        hosts.edit(text -> text.replace("ssh: {user: deploy}\n", ""));
         chores = new Chores(hosts);
 
         hosts.add("node4", address(4));
         add("name: node4, host: " + address(4));
+        refusesAHostWithoutTheLocale();
         chores.apply("");
         chores.failOver();
 
@@ -29,6 +33,8 @@ class ApplyMembersTest extends ApplyFixture {
         hosts.on(
                 removed,
                 "test -e /var/lib/postgresql/demo/PG_VERSION; ! systemctl is-enabled matriarch");
+        String password = hosts.admin("sed -n 's/ *password: //p' demo/cluster.yml");
+        assertThat(hosts.on(removed, "ls /var/lib/postgresql; cat /etc/matriarch/*")).doesNotContain("PRIVATE KEY", "pgpass").doesNotContain(password.lines().toArray(String[]::new));
         hosts.admin(CTL + "restart demo --rolling --dry-run");
         assertThat(hosts.admin(CTL + "explain")).doesNotContain("member_down");
         chores.failOver();
@@ -36,6 +42,16 @@ class ApplyMembersTest extends ApplyFixture {
         replacesALostPrimary();
         changesAnAddress();
         turnsAWitnessIntoAMember();
+    }
+
+    private void refusesAHostWithoutTheLocale() throws Exception {
+        String install = "cp -r /usr/lib/locale/C.utf8 /usr/lib/locale/de_DE.utf8";
+        for (String name : List.of("node1", "node2", "node3")) {
+            hosts.on(name, install);
+        }
+        hosts.sql(hosts.primary(), "create database german template template0 locale 'de_DE.UTF-8'");
+        assertThat(hosts.refused(APPLY)).containsOnlyOnce("lacks the cluster's locale \"de_DE.UTF-8\"");
+        hosts.sql(hosts.primary(), "drop database german");
     }
 
     private void refusesHostsThatAreNotReady() throws Exception {

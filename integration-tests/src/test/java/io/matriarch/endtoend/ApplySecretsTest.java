@@ -1,5 +1,6 @@
 package io.matriarch.endtoend;
 
+import static io.matriarch.endtoend.SshHosts.APPLY;
 import static io.matriarch.endtoend.SshHosts.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,9 +17,12 @@ class ApplySecretsTest extends ApplyFixture {
 
     @Test
     void replacesSecretsUnderWrites() throws Exception {
-        hosts.admin(SshHosts.installation().get(3));
+        hosts.edit(text -> text.replace("      ssl_ca_file:", "      shared_preload_libraries: pg_stat_statements\n      ssl_ca_file:"));
+        hosts.admin(SshHosts.installation().get(3) + "cp -a demo outdated");
         chores = new Chores(hosts);
         rotatesPasswords();
+        assertThat(hosts.refused("matriarchctl apply outdated --force")).contains("another copy");
+        rotatesWhileAHostIsDown();
         chores.failOver();
         String certificate = hosts.on("node2", "cat /etc/matriarch/member.pem");
         chores.apply("--renew-certificates");
@@ -52,6 +56,18 @@ class ApplySecretsTest extends ApplyFixture {
         }
         assertThat(hosts.on(hosts.primary(), "test ! -e /injected; journalctl"))
                 .doesNotContain("s3cret", "SCRAM-SHA-256$");
+        assertThat(hosts.sql(hosts.primary(), "create extension pg_stat_statements; select query from pg_stat_statements")).contains("pg_authid").doesNotContain("SCRAM-SHA-256$");
+    }
+
+    private void rotatesWhileAHostIsDown() throws Exception {
+        String down = hosts.sql(hosts.primary(), "select application_name from pg_stat_replication where sync_state = 'async'");
+        hosts.on(down, "systemctl stop matriarch ssh");
+        hosts.edit(text -> text.replace("#s3cret", "#s3cret again"));
+        assertThat(hosts.refused(APPLY)).contains("--skip " + down);
+        assertThat(hosts.admin(APPLY + "--skip " + down)).contains("change the password", "Success");
+        hosts.on(down, "systemctl start matriarch ssh");
+        assertThat(hosts.admin(APPLY)).contains("install the files on " + down + ", and", "Success");
+        assertThat(chores.failures()).isEmpty();
     }
 
     private void replacesTheCa(String lastStep) throws Exception {

@@ -32,6 +32,7 @@ class ApplySettingsTest extends ApplyFixture {
         isFitForProduction();
         changesLocalSettings();
         keepsAnEditedFile();
+        keepsAPauseThatBeganAtThePrompt();
         keepsWrongLocalRulesFromThePrimary();
         reportsRulesThatLockOutReplication();
         refusesARestartThatWouldFail();
@@ -91,6 +92,24 @@ class ApplySettingsTest extends ApplyFixture {
         assertThat(hosts.refused(APPLY)).contains("tags.clonefrom: true -> (not set)");
         chores.apply("--overwrite");
         hosts.on("node2", "grep clonefrom /etc/matriarch/matriarch.yml.edited");
+    }
+
+    /** Also, the SSH connection is lost at the prompt, and new ones are refused for a while. */
+    private void keepsAPauseThatBeganAtThePrompt() throws Exception {
+        hosts.edit(text -> text.replaceAll("  name: node.\n", "$0  site: east\n"));
+        String output = hosts.admin("""
+                {
+                    until grep -qs 'Are you sure' output; do sleep 0.2; done
+                    %s pause >&2
+                    ssh 192.168.1.12 "systemd-run sh -c 'sleep 1; systemctl kill ssh; systemctl stop ssh; sleep 10; systemctl start ssh'" >&2
+                    sleep 2
+                    echo y; echo y
+                } | matriarchctl apply demo >output 2>&1 || :
+                cat output
+                """.formatted(CTL));
+        assertThat(output).contains("has changed since this plan was made", "Success: all steps");
+        assertThat(hosts.admin(CTL + "resume --wait")).contains("resumed");
+        hosts.on("node2", "test ! -e /etc/matriarch/.restart-due");
     }
 
     private void reportsRulesThatLockOutReplication() throws Exception {

@@ -45,10 +45,15 @@ final class SshHosts implements AutoCloseable {
     }
 
     /** The commands of the installation page. */
-    static List<String> installation() throws IOException {
+    static List<String> installationWithDatabase() throws IOException {
         return Manual.chapter("install.md", "Set up a three-node cluster").stream()
                 .map(Manual.Block::text)
                 .toList();
+    }
+
+    /** The same without the database, which earlier releases do not know. */
+    static List<String> installation() throws IOException {
+        return installationWithDatabase().stream().map(it -> it.replace(" --database app", "")).toList();
     }
 
     static String address(int host) {

@@ -55,7 +55,7 @@ class GeneratedClusterTest {
                 echo "raft: {data_dir: $PWD/raft}" >more.yml
                 echo "restapi: {verify_client: optional}" >>more.yml
                 echo "postgresql: {pgpass: $PWD/pgpass, parameters: {unix_socket_directories: ''}}" >>more.yml
-                matriarchctl generate cluster demo a=127.0.0.1 --settings more.yml --config-dir "$PWD/etc" \\
+                matriarchctl generate cluster demo a=127.0.0.1 --database app --settings more.yml --config-dir "$PWD/etc" \\
                     --data-dir "$PWD/data" --bin-dir '%s' --postgres-port %d --rest-port %d --raft-port %d
                 """
                             .formatted(
@@ -65,7 +65,7 @@ class GeneratedClusterTest {
                                     ports.get(2)));
             run(STUBS);
             start("read -r _ <start; echo $$ >pid; exec matriarch etc/matriarch.yml", "daemon.log");
-            run("matriarchctl apply demo --force");
+            assertThat(run("matriarchctl apply demo --force")).contains("JDBC, login verified");
             awaitCertificate(ports);
             String postmaster = run("head -n 1 data/postmaster.pid");
             assertThat(run("MATRIARCH_JAVA_OPTS=-Xlog:class+load matriarchctl apply demo").lines())
@@ -74,7 +74,8 @@ class GeneratedClusterTest {
                     .noneMatch(line -> line.contains("] org.bouncycastle."));
 
             run(
-                    "sed -i 's/ password: /&new/' demo/cluster.yml; matriarchctl apply demo --force --renew-certificates");
+                    "sed -i 's/ password: /&new/' demo/cluster.yml; matriarchctl apply demo --force --renew-certificates --new-password app");
+            assertThat(run("'%s/psql' -w \"$(cat demo/app.uri)\" -c 'create table t ()'".formatted(lab.binaries().postgres()))).contains("CREATE TABLE");
             awaitCertificate(ports);
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
             assertThat(run("matriarchctl -c demo/matriarchctl.yml reload demo --force"))

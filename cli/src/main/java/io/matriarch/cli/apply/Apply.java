@@ -136,7 +136,7 @@ public record Apply(
         }
         facts.sections().forEach(section -> section.summary().forEach(console::line));
         if (!plan.awaitsRestore && !facts.isStandbyCluster()) {
-            new ClientLogins(console, facts.files(), directory.path()).print();
+            new ClientLogins(console, facts.files(), directory).print();
         }
         if (facts.files().caStep() == Renewal.ADD_CA) {
             console.line(
@@ -163,7 +163,7 @@ public record Apply(
                 Revision next =
                         Revision.after(
                                 Stream.concat(directory.revision().stream(), facts.revisions()));
-                directory.record(next);
+                directory.record(Revision.FILE, next.text());
                 runner.call(facts.nodes(), "mark", ".revision", next.text());
             }
             for (int i = 0; i < plan.steps.size(); i++) {

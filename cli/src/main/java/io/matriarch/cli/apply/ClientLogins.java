@@ -17,8 +17,8 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.postgresql.Driver;
 
-/** Logs in from this host with each database's connection strings, and prints them. */
-record ClientLogins(Console console, ClusterFiles files, Path directory) {
+/** Logs in from this host with each database's connection strings, prints them, and saves that of libpq. */
+record ClientLogins(Console console, ClusterFiles files, ClusterDirectory directory) {
     private static final int TIMEOUT_SECONDS = 30;
 
     void print() throws InterruptedException {
@@ -27,7 +27,7 @@ record ClientLogins(Console console, ClusterFiles files, Path directory) {
                         .section(Databases.class)
                         .map(Databases::entries)
                         .orElse(List.of())) {
-            print(ConnectionString.candidates(files.cluster(), database, directory));
+            print(ConnectionString.candidates(files.cluster(), database, directory.path()));
         }
     }
 
@@ -41,11 +41,12 @@ record ClientLogins(Console console, ClusterFiles files, Path directory) {
             print(candidates.subList(1, candidates.size()));
             return;
         }
+        directory.record(string.fileName(), string.libpq() + "\n");
         console.line("");
         console.line(
                 "Connect to the database \"%s\" (the password is in %s):"
                         .formatted(string.database().name(), string.passwordFile()));
-        print("libpq", string.libpq(), withPsql(string));
+        print("libpq (also in " + string.fileName() + ")", string.libpq(), withPsql(string));
         print("JDBC", string.jdbc(), failure);
     }
 

@@ -57,6 +57,11 @@ record ConnectionString(Database database, List<String> servers, Path directory)
         return directory.resolve(PasswordFile.name(database.owner()));
     }
 
+    /** Of the file with the string for libpq, in the cluster's directory. */
+    String fileName() {
+        return encode(database.name()) + ".uri";
+    }
+
     String libpq() {
         return "postgresql://%s@%s&passfile=%s&%s"
                 .formatted(encode(database.owner()), common(), encode(passwordFile()), LIBPQ);

@@ -143,8 +143,9 @@ public final class ClusterDirectory {
         }
     }
 
-    public void record(Revision revision) {
-        write(Map.of(Revision.FILE, revision.text()));
+    /** Writes a result of {@code apply}, which does not follow from {@code cluster.yml} alone. */
+    public void record(String name, String text) {
+        write(Map.of(name, text));
     }
 
     /** Keeps a copy that the operator has made, and a directory with other files. */
