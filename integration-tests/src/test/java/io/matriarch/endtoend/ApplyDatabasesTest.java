@@ -11,11 +11,16 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The installation page up to a client that commits, and that client through each kind of failover. */
+/**
+ * The installation page up to a client that commits, and that client through each kind of failover.
+ */
 @Tag("long")
 class ApplyDatabasesTest extends ApplyFixture {
-    /** It keeps its session, and its first connection string. psql prints a row after its commit. */
-    private static final String CLIENT = """
+    /**
+     * It keeps its session, and its first connection string. psql prints a row after its commit.
+     */
+    private static final String CLIENT =
+            """
             cat >client <<'END'
             uri=$(cat demo/app.uri)
             for ((session = 1; ; session++)); do
@@ -34,7 +39,9 @@ class ApplyDatabasesTest extends ApplyFixture {
         List<String> page = SshHosts.installationWithDatabase();
         hosts.admin("rm -r demo\n" + page.get(2));
         String output = hosts.admin(page.get(3));
-        assertThat(output).contains(hosts.admin("cat demo/app.uri"), "JDBC, login verified").doesNotContain("not verified", hosts.admin("cut -d: -f5 demo/app.pgpass"));
+        assertThat(output)
+                .contains(hosts.admin("cat demo/app.uri"), "JDBC, login verified")
+                .doesNotContain("not verified", hosts.admin("cut -d: -f5 demo/app.pgpass"));
         assertThat(hosts.admin(page.get(7))).contains("INSERT 0 1");
         hosts.admin(CLIENT);
         awaitCommits();
@@ -45,7 +52,9 @@ class ApplyDatabasesTest extends ApplyFixture {
 
         String frozen = hosts.primary();
         hosts.on(frozen, "systemctl kill --kill-whom=main -s STOP matriarch");
-        await().atMost(Duration.ofMinutes(2)).ignoreExceptionsInstanceOf(AssertionError.class).until(() -> !hosts.primary().equals(frozen));
+        await().atMost(Duration.ofMinutes(2))
+                .ignoreExceptionsInstanceOf(AssertionError.class)
+                .until(() -> !hosts.primary().equals(frozen));
         awaitCommits();
         hosts.on(frozen, "systemctl kill --kill-whom=main -s CONT matriarch");
         hosts.admin(APPLY);
@@ -64,13 +73,20 @@ class ApplyDatabasesTest extends ApplyFixture {
 
     private void changesOnlyWhatItHasCreated() throws Exception {
         hosts.sql(hosts.primary(), "create role legacy login password 'old'; create database old");
-        hosts.edit(text -> text.replace("databases:\n", """
+        hosts.edit(
+                text ->
+                        text.replace(
+                                "databases:\n",
+                                """
                 databases:
                 - {name: old, owner: legacy}
                 - {name: "a b'\\"\\\\ :x é;/?", owner: "o:*@ '\\"\\\\|$(id)"}
                 """));
-        assertThat(hosts.admin(APPLY)).contains("keeps its password", "keeps its owner", "not verified");
-        assertThat(hosts.admin("echo '*:*:*:legacy:old' >demo/legacy.pgpass; " + APPLY)).contains("Nothing to do").doesNotContain("not verified");
+        assertThat(hosts.admin(APPLY))
+                .contains("keeps its password", "keeps its owner", "not verified");
+        assertThat(hosts.admin("echo '*:*:*:legacy:old' >demo/legacy.pgpass; " + APPLY))
+                .contains("Nothing to do")
+                .doesNotContain("not verified");
         hosts.edit(text -> text.replaceFirst("(?s)databases:.*", ""));
         assertThat(hosts.admin(APPLY)).contains("Nothing to do");
         awaitCommits();
@@ -79,8 +95,13 @@ class ApplyDatabasesTest extends ApplyFixture {
     /** Waits for more commits, and checks that the primary has all that were acknowledged. */
     private void awaitCommits() throws Exception {
         int before = written().size();
-        List<String> acknowledged = await("a commit").atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(500)).until(this::written, now -> now.size() > before + 1);
-        assertThat(hosts.sql(hosts.primary(), "\\c app\nselect id from load").lines()).containsAll(acknowledged);
+        List<String> acknowledged =
+                await("a commit")
+                        .atMost(Duration.ofMinutes(2))
+                        .pollInterval(Duration.ofMillis(500))
+                        .until(this::written, now -> now.size() > before + 1);
+        assertThat(hosts.sql(hosts.primary(), "\\c app\nselect id from load").lines())
+                .containsAll(acknowledged);
     }
 
     private List<String> written() throws Exception {

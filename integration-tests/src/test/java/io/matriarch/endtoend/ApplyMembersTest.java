@@ -17,7 +17,8 @@ class ApplyMembersTest extends ApplyFixture {
         refusesHostsThatAreNotReady();
         hosts.edit(text -> text + "ssh: {user: deploy}\n");
         hosts.admin(APPLY);
-        assertThat(hosts.on("node1", "journalctl -u ssh")).containsOnlyOnce("Accepted publickey for deploy");
+        assertThat(hosts.on("node1", "journalctl -u ssh"))
+                .containsOnlyOnce("Accepted publickey for deploy");
         hosts.edit(text -> text.replace("ssh: {user: deploy}\n", ""));
         chores = new Chores(hosts);
 
@@ -34,7 +35,9 @@ class ApplyMembersTest extends ApplyFixture {
                 removed,
                 "test -e /var/lib/postgresql/demo/PG_VERSION; ! systemctl is-enabled matriarch");
         String password = hosts.admin("sed -n 's/ *password: //p' demo/cluster.yml");
-        assertThat(hosts.on(removed, "ls /var/lib/postgresql; cat /etc/matriarch/*")).doesNotContain("PRIVATE KEY", "pgpass").doesNotContain(password.lines().toArray(String[]::new));
+        assertThat(hosts.on(removed, "ls /var/lib/postgresql; cat /etc/matriarch/*"))
+                .doesNotContain("PRIVATE KEY", "pgpass")
+                .doesNotContain(password.lines().toArray(String[]::new));
         hosts.admin(CTL + "restart demo --rolling --dry-run");
         assertThat(hosts.admin(CTL + "explain")).doesNotContain("member_down");
         chores.failOver();
@@ -49,8 +52,10 @@ class ApplyMembersTest extends ApplyFixture {
         for (String name : List.of("node1", "node2", "node3")) {
             hosts.on(name, install);
         }
-        hosts.sql(hosts.primary(), "create database german template template0 locale 'de_DE.UTF-8'");
-        assertThat(hosts.refused(APPLY)).containsOnlyOnce("lacks the cluster's locale \"de_DE.UTF-8\"");
+        hosts.sql(
+                hosts.primary(), "create database german template template0 locale 'de_DE.UTF-8'");
+        assertThat(hosts.refused(APPLY))
+                .containsOnlyOnce("lacks the cluster's locale \"de_DE.UTF-8\"");
         hosts.sql(hosts.primary(), "drop database german");
     }
 

@@ -17,7 +17,11 @@ class ApplySecretsTest extends ApplyFixture {
 
     @Test
     void replacesSecretsUnderWrites() throws Exception {
-        hosts.edit(text -> text.replace("      ssl_ca_file:", "      shared_preload_libraries: pg_stat_statements\n      ssl_ca_file:"));
+        hosts.edit(
+                text ->
+                        text.replace(
+                                "      ssl_ca_file:",
+                                "      shared_preload_libraries: pg_stat_statements\n      ssl_ca_file:"));
         hosts.admin(SshHosts.installation().get(3) + "cp -a demo outdated");
         chores = new Chores(hosts);
         rotatesPasswords();
@@ -56,17 +60,27 @@ class ApplySecretsTest extends ApplyFixture {
         }
         assertThat(hosts.on(hosts.primary(), "test ! -e /injected; journalctl"))
                 .doesNotContain("s3cret", "SCRAM-SHA-256$");
-        assertThat(hosts.sql(hosts.primary(), "create extension pg_stat_statements; select query from pg_stat_statements")).contains("pg_authid").doesNotContain("SCRAM-SHA-256$");
+        assertThat(
+                        hosts.sql(
+                                hosts.primary(),
+                                "create extension pg_stat_statements; select query from pg_stat_statements"))
+                .contains("pg_authid")
+                .doesNotContain("SCRAM-SHA-256$");
     }
 
     private void rotatesWhileAHostIsDown() throws Exception {
-        String down = hosts.sql(hosts.primary(), "select application_name from pg_stat_replication where sync_state = 'async'");
+        String down =
+                hosts.sql(
+                        hosts.primary(),
+                        "select application_name from pg_stat_replication where sync_state = 'async'");
         hosts.on(down, "systemctl stop matriarch ssh");
         hosts.edit(text -> text.replace("#s3cret", "#s3cret again"));
         assertThat(hosts.refused(APPLY)).contains("--skip " + down);
-        assertThat(hosts.admin(APPLY + "--skip " + down)).contains("change the password", "Success");
+        assertThat(hosts.admin(APPLY + "--skip " + down))
+                .contains("change the password", "Success");
         hosts.on(down, "systemctl start matriarch ssh");
-        assertThat(hosts.admin(APPLY)).contains("install the files on " + down + ", and", "Success");
+        assertThat(hosts.admin(APPLY))
+                .contains("install the files on " + down + ", and", "Success");
         assertThat(chores.failures()).isEmpty();
     }
 

@@ -97,7 +97,9 @@ class ApplySettingsTest extends ApplyFixture {
     /** Also, the SSH connection is lost at the prompt, and new ones are refused for a while. */
     private void keepsAPauseThatBeganAtThePrompt() throws Exception {
         hosts.edit(text -> text.replaceAll("  name: node.\n", "$0  site: east\n"));
-        String output = hosts.admin("""
+        String output =
+                hosts.admin(
+                        """
                 {
                     until grep -qs 'Are you sure' output; do sleep 0.2; done
                     %s pause >&2
@@ -106,7 +108,8 @@ class ApplySettingsTest extends ApplyFixture {
                     echo y; echo y
                 } | matriarchctl apply demo >output 2>&1 || :
                 cat output
-                """.formatted(CTL));
+                """
+                                .formatted(CTL));
         assertThat(output).contains("has changed since this plan was made", "Success: all steps");
         assertThat(hosts.admin(CTL + "resume --wait")).contains("resumed");
         hosts.on("node2", "test ! -e /etc/matriarch/.restart-due");

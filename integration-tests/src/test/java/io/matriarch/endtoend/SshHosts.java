@@ -53,7 +53,9 @@ final class SshHosts implements AutoCloseable {
 
     /** The same without the database, which earlier releases do not know. */
     static List<String> installation() throws IOException {
-        return installationWithDatabase().stream().map(it -> it.replace(" --database app", "")).toList();
+        return installationWithDatabase().stream()
+                .map(it -> it.replace(" --database app", ""))
+                .toList();
     }
 
     static String address(int host) {

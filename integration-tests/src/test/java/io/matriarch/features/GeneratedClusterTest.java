@@ -75,7 +75,11 @@ class GeneratedClusterTest {
 
             run(
                     "sed -i 's/ password: /&new/' demo/cluster.yml; matriarchctl apply demo --force --renew-certificates --new-password app");
-            assertThat(run("'%s/psql' -w \"$(cat demo/app.uri)\" -c 'create table t ()'".formatted(lab.binaries().postgres()))).contains("CREATE TABLE");
+            assertThat(
+                            run(
+                                    "'%s/psql' -w \"$(cat demo/app.uri)\" -c 'create table t ()'"
+                                            .formatted(lab.binaries().postgres())))
+                    .contains("CREATE TABLE");
             awaitCertificate(ports);
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
             assertThat(run("matriarchctl -c demo/matriarchctl.yml reload demo --force"))

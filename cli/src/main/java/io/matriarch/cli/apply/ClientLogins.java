@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.Databases;
 import io.matriarch.cli.generate.Databases.Database;
@@ -9,7 +10,6 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,10 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.postgresql.Driver;
 
-/** Logs in from this host with each database's connection strings, prints them, and saves that of libpq. */
+/**
+ * Logs in from this host with each database's connection strings, prints them, and saves that of
+ * libpq.
+ */
 record ClientLogins(Console console, ClusterFiles files, ClusterDirectory directory) {
     private static final int TIMEOUT_SECONDS = 30;
 

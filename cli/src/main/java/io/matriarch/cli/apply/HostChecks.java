@@ -26,7 +26,8 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
                     "could not inspect %s at %s%s",
                     node.name(),
                     reason,
-                    reason.contains("ssh: connect to host") || reason.contains("ssh: Could not resolve")
+                    reason.contains("ssh: connect to host")
+                                    || reason.contains("ssh: Could not resolve")
                             ? "; if this host is down for now, add --skip %s; if it is lost, remove or replace it in cluster.yml"
                                     .formatted(node.name())
                             : "");
