@@ -134,14 +134,16 @@ final class Bootstrap {
 
     /**
      * The empty key has no owner and does not expire. It is abandoned if no member has been seen to
-     * bootstrap for longer than a member key lives.
+     * bootstrap for longer than a member key lives. That time ends with the last read, because a
+     * stalled daemon has seen nothing since.
      */
     private static boolean isAbandoned(Situation s) {
         Duration patience = s.settings().ttl().plus(s.settings().loopWait());
         return s.memory()
                 .bootstrap()
                 .standingClaim()
-                .filter(claim -> s.now() - claim.since() >= patience.toNanos())
+                .flatMap(claim -> s.view().map(view -> view.snapshot().sentAt() - claim.since()))
+                .filter(observed -> observed >= patience.toNanos())
                 .isPresent();
     }
 

@@ -807,6 +807,15 @@ class DeciderTest {
                         Void.class),
                 row(
                         417,
+                        "the snapshot is too old to show that no member bootstraps",
+                        member().local(empty())
+                                .initialize(Optional.of(""))
+                                .others("stopped")
+                                .readBefore(Duration.ofSeconds(41))
+                                .remembering(seenFor(Duration.ofSeconds(41))),
+                        Void.class),
+                row(
+                        417,
                         "somebody is seen to bootstrap",
                         member().local(empty())
                                 .initialize(Optional.of(""))
