@@ -124,9 +124,9 @@ public final class LocalPostgres implements AutoCloseable {
         return diagnostics.alteredSettings();
     }
 
-    /** See {@link Diagnostics#isPrimaryWithoutArchiving}. */
-    public boolean isPrimaryWithoutArchiving() {
-        return diagnostics.isPrimaryWithoutArchiving();
+    /** See {@link Diagnostics#primaryArchives}. */
+    public Optional<Boolean> primaryArchives() {
+        return diagnostics.primaryArchives();
     }
 
     /** Ends the threads and closes the connections. PostgreSQL keeps running. */

@@ -2,9 +2,11 @@ package io.matriarch.postgres;
 
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.port.MemberReport;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.procedure.ProcedureCluster;
 import io.matriarch.postgres.restore.BackupGuard;
+import io.matriarch.postgres.restore.BackupMonitor;
 import io.matriarch.postgres.restore.MemberRestore;
 import io.matriarch.postgres.restore.RestoreCluster;
 import io.matriarch.postgres.server.DcsCache;
@@ -80,6 +82,12 @@ public final class LocalProcedures {
                 heldServer.apply(MaintenanceRun.RESTORE, cluster),
                 cluster,
                 config);
+    }
+
+    /** The caller closes it. */
+    public BackupMonitor backupMonitor(
+            Supplier<MemberReport> member, Supplier<Optional<RestoreConfig>> config) {
+        return new BackupMonitor(installation, member, config, io);
     }
 
     Optional<String> objectionToBootstrap() {

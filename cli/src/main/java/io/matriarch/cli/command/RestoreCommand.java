@@ -7,6 +7,7 @@ import io.matriarch.cli.option.OptionalCluster;
 import io.matriarch.cli.restore.Restore;
 import io.matriarch.cli.restore.RestoreOptions;
 import io.matriarch.cli.restore.RestoreOptions.Action;
+import io.matriarch.cli.restore.RestoreTest;
 import io.matriarch.cli.restore.TargetTime;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
@@ -105,6 +106,12 @@ final class RestoreCommand extends CtlCommand {
     private boolean test;
 
     @Option(
+            names = "--if-due",
+            description =
+                    "With --test, for a timer on every member: test on a standby if restore.test_interval has passed, and otherwise do nothing.")
+    private boolean ifDue;
+
+    @Option(
             names = "--abandon",
             description = "Without a primary: end the restore, and leave all data where it is.")
     private boolean abandon;
@@ -118,6 +125,10 @@ final class RestoreCommand extends CtlCommand {
 
     @Override
     Verdict act() throws InterruptedException {
+        if (ifDue && (!test || check || backup != null || timeline != null || member != null)) {
+            throw new CtlError(
+                    "--if-due needs --test, and cannot be combined with --check, --backup, --timeline or --member");
+        }
         Optional<RestoreTarget> target = target();
         RestoreOptions options =
                 new RestoreOptions(
@@ -132,22 +143,11 @@ final class RestoreCommand extends CtlCommand {
             if (check) {
                 return runner.dryRun(restore);
             }
-            Verdict verdict = runner.run(restore, force.given() || test);
             if (!test) {
-                return verdict;
+                return runner.run(restore, force.given());
             }
-            Verdict cleanUp =
-                    runner.run(
-                            new Restore(
-                                    session,
-                                    new RestoreOptions(
-                                            Action.END_TEST,
-                                            Optional.empty(),
-                                            false,
-                                            Optional.empty(),
-                                            skipped)),
-                            true);
-            return verdict == Verdict.DONE ? cleanUp : verdict;
+            RestoreTest restoreTest = new RestoreTest(surroundings(), session);
+            return ifDue ? restoreTest.runIfDue() : restoreTest.run(options);
         }
     }
 

@@ -9,6 +9,7 @@ import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.procedure.Directive;
+import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.spi.DcsException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,9 +36,20 @@ public final class MaintenanceRunner {
     /** Prints the obstacles or the plan, and changes nothing. */
     public Verdict dryRun(Procedure procedure) throws InterruptedException {
         ClusterPicture picture = read();
-        Plan plan = printPlan(procedure, picture);
+        Plan plan = printPlan(procedure, picture, true);
         console.line("This was a dry run: nothing was changed.");
         return plan.hasObstacles() ? Verdict.REFUSED : Verdict.DONE;
+    }
+
+    /**
+     * Cancels and discards a restore test, if there is one. If that fails, the run stays in the
+     * DCS.
+     */
+    public void cancelRestoreTest() throws InterruptedException {
+        if (MaintenanceRunCodec.read(read().view()).flatMap(RestoreOrder::testIn).isPresent()) {
+            console.line("A restore test is unfinished, and is cancelled first.");
+            run(new RestoreTestDiscard(session), true);
+        }
     }
 
     /**
@@ -46,17 +58,20 @@ public final class MaintenanceRunner {
      * @param force whether to skip the confirmation
      */
     public Verdict run(Procedure procedure, boolean force) throws InterruptedException {
+        if (procedure.cancelsRestoreTest()) {
+            cancelRestoreTest();
+        }
         try (RunLock lock = newLock()) {
             ClusterPicture picture = withoutDeadOwner(procedure, lock);
             Optional<MaintenanceRun> earlier = MaintenanceRunCodec.read(picture.view());
-            Plan plan = printPlan(procedure, picture);
+            Plan plan = printPlan(procedure, picture, false);
             if (plan.hasObstacles()) {
                 return Verdict.REFUSED;
             }
             if (plan.delegation.isPresent()) {
                 Directive.Write order = plan.delegation.get().order();
                 if (!order.run().equals(earlier)) {
-                    confirm(force, QUESTION, procedure);
+                    confirmStart(force, procedure, earlier);
                     new RunStore(session, surroundings.nap()).replace(earlier, order);
                 }
                 return new RunFollower(surroundings, session, plan).follow();
@@ -64,7 +79,7 @@ public final class MaintenanceRunner {
             if (plan.steps.isEmpty() && earlier.isEmpty()) {
                 return Verdict.DONE;
             }
-            confirm(force, QUESTION, procedure);
+            confirmStart(force, procedure, earlier);
             MaintenanceRun run = newRun(procedure, plan, earlier, lock.id());
             lock.acquire(earlier, run);
             return execute(plan, run, lock);
@@ -128,7 +143,7 @@ public final class MaintenanceRunner {
                 .filter(run -> run.procedure().equals(procedure.name()));
     }
 
-    private Plan printPlan(Procedure procedure, ClusterPicture picture)
+    private Plan printPlan(Procedure procedure, ClusterPicture picture, boolean dryRun)
             throws InterruptedException {
         Optional<MaintenanceRun> earlier = ownRun(procedure, picture);
         earlier.ifPresent(
@@ -137,8 +152,12 @@ public final class MaintenanceRunner {
                                 "The " + run.summary() + run.error().map(": "::concat).orElse("")));
         Plan plan = procedure.plan(picture, earlier);
         if (earlier.isEmpty()) {
-            MaintenanceRunCodec.read(picture.view())
-                    .ifPresent(other -> plan.obstacles.add(0, otherProcedure(other)));
+            Optional<MaintenanceRun> other = MaintenanceRunCodec.read(picture.view());
+            if (dryRun && other.flatMap(RestoreOrder::testIn).isPresent()) {
+                plan.note("A restore test is unfinished, and would be cancelled.");
+            } else {
+                other.ifPresent(run -> plan.obstacles.add(0, otherProcedure(run)));
+            }
         }
         if (picture.view().config().isEmpty()
                 && !(procedure.createsCluster() && RunStore.hasNoCluster(picture.view()))) {
@@ -178,6 +197,15 @@ public final class MaintenanceRunner {
 
     private static boolean isDone(Optional<MaintenanceRun> earlier, Plan.Step step) {
         return earlier.filter(run -> run.isDone(step.id())).isPresent();
+    }
+
+    /** A scheduled test may have begun during the checks, or while the operator read the plan. */
+    private void confirmStart(boolean force, Procedure procedure, Optional<MaintenanceRun> earlier)
+            throws InterruptedException {
+        confirm(force, QUESTION, procedure);
+        if (earlier.isEmpty() && procedure.cancelsRestoreTest()) {
+            cancelRestoreTest();
+        }
     }
 
     private void confirm(boolean force, String question, Procedure procedure) {

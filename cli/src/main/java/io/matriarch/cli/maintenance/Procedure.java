@@ -17,6 +17,11 @@ public interface Procedure {
         return false;
     }
 
+    /** Whether a restore test must make way for this procedure. */
+    default boolean cancelsRestoreTest() {
+        return true;
+    }
+
     /**
      * Checks the cluster and plans the steps. It must not change anything.
      *

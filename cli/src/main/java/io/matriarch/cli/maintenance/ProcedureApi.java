@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -45,6 +47,16 @@ public record ProcedureApi(MemberApi api, ClusterView view, String route) {
                 members,
                 MemberProgress.class,
                 name -> post(name, "progress", Map.of(), MemberApi.SHORT));
+    }
+
+    /** The progress of the registered members that respond, by name. */
+    public Map<String, MemberProgress> progressOfAll(Consumer<String> failures) {
+        Map<String, MemberProgress> responses = new TreeMap<>();
+        for (Response<MemberProgress> response : progress(List.copyOf(view.members().keySet()))) {
+            response.failure().ifPresent(failures);
+            response.document().ifPresent(it -> responses.put(response.member(), it));
+        }
+        return responses;
     }
 
     public RestResponse post(

@@ -8,6 +8,7 @@ import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.procedure.MemberProgress;
+import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +49,17 @@ final class RunFollower {
             surroundings.nap().take(POLL);
             ClusterView view = read();
             Optional<MaintenanceRun> stored = MaintenanceRunCodec.read(view);
+            Optional<RestoreOrder> test = RestoreOrder.testIn(run);
+            if (test.isPresent()
+                    && !stored.map(MaintenanceRun::revision).equals(Optional.of(run.revision()))) {
+                // What follows a test is the run of another command.
+                boolean discarded = test.get().goal() == RestoreOrder.Goal.REMOVE;
+                console.line(
+                        discarded
+                                ? "The data of the restore test is discarded."
+                                : "The restore test was cancelled by another command.");
+                return discarded ? Verdict.DONE : Verdict.REFUSED;
+            }
             if (stored.isEmpty()) {
                 return removed(run, view);
             }

@@ -11,10 +11,8 @@ import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.procedure.Directive;
-import io.matriarch.engine.procedure.MemberProgress;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestorePlanner;
-import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.engine.restore.RestoreTarget;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,13 +20,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
 
-/** Checks the members, and turns the command into an order for the daemons. */
-public record Restore(CtlSession session, RestoreOptions options) implements Procedure {
+/**
+ * Checks the members, and turns the command into an order for the daemons.
+ *
+ * @param id of the restore, if this command begins a new one
+ */
+public record Restore(CtlSession session, RestoreOptions options, String id) implements Procedure {
     static final Duration CHECK_LIMIT = Duration.ofMinutes(10);
+
+    public Restore(CtlSession session, RestoreOptions options) {
+        this(session, options, UUID.randomUUID().toString());
+    }
 
     @Override
     public String name() {
@@ -45,6 +49,15 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
         return true;
     }
 
+    @Override
+    public boolean cancelsRestoreTest() {
+        return Set.of(
+                        RestoreOptions.Action.RECOVER,
+                        RestoreOptions.Action.PROMOTE,
+                        RestoreOptions.Action.TEST)
+                .contains(options.action());
+    }
+
     private ProcedureApi api(ClusterView view) {
         return new ProcedureApi(session.api(), view, "/restore");
     }
@@ -53,18 +66,15 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
     public Plan plan(ClusterPicture picture, Optional<MaintenanceRun> earlier) {
         ClusterView view = picture.view();
         List<String> failures = new ArrayList<>();
-        Map<String, Optional<RestoreState>> states = new TreeMap<>();
-        progress(view, failures::add)
-                .forEach((name, progress) -> states.put(name, RestoreState.of(progress.state())));
-        RestorePlanner planner = new RestorePlanner(view, states, options.skipped());
+        RestorePlanner planner =
+                RestorePlanner.of(view, api(view).progressOfAll(failures::add), options.skipped());
         Plan plan = new Plan();
         if (planner.current().isEmpty()
                 && failures.isEmpty()
-                && Set.of(RestoreOptions.Action.DISCARD, RestoreOptions.Action.END_TEST)
-                        .contains(options.action())) {
+                && options.action() == RestoreOptions.Action.DISCARD) {
             return plan;
         }
-        if (options.relative() && planner.current().isPresent()) {
+        if (options.relative() && planner.current().isPresent() && !planner.hasOnlyTest()) {
             return plan.obstacle(
                     "a relative time would move the target of the unfinished restore, which is "
                             + planner.current().get().target().describe()
@@ -76,19 +86,14 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
                 return plan.obstacle(
                         "a standby cluster cannot be promoted from a backup; restore its primary cluster");
             }
-            Optional<MaintenanceRun> watched =
-                    earlier.filter(
-                            run ->
-                                    run.isRunByDaemons()
-                                            && run.error().isEmpty()
-                                            && RestoreOrder.in(run.data()).asksForTheSameAs(order));
+            Optional<MaintenanceRun> watched = earlier.filter(order::isCarriedOutBy);
             if (planner.current().filter(last -> last.attempt() == order.attempt()).isEmpty()) {
                 new Consequences(order, picture, options, api(view)).addTo(plan);
             }
             return plan.delegate(
                     new Plan.Delegation(
                             watched.map(Directive.Write::of).orElseGet(order::begin),
-                            now -> progress(now, any -> {}),
+                            now -> api(now).progressOfAll(any -> {}),
                             run -> deviation(order, run)));
         } catch (RestorePlanner.Refusal | StepFailure e) {
             failures.forEach(plan::obstacle);
@@ -96,19 +101,9 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
         }
     }
 
-    private Map<String, MemberProgress> progress(ClusterView view, Consumer<String> failures) {
-        Map<String, MemberProgress> responses = new TreeMap<>();
-        for (ProcedureApi.Response<MemberProgress> response :
-                api(view).progress(List.copyOf(view.members().keySet()))) {
-            response.failure().ifPresent(failures);
-            response.document().ifPresent(it -> responses.put(response.member(), it));
-        }
-        return responses;
-    }
-
     private RestoreOrder order(RestorePlanner planner, Plan plan) {
         return switch (options.action()) {
-            case END_TEST -> planner.endTest();
+            case SCHEDULED_TEST -> scheduledTest(planner, plan);
             case ABANDON -> planner.abandon();
             case RECOVER, PROMOTE, TEST ->
                     options.target()
@@ -133,7 +128,7 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
                                 .formatted(host));
                 continue;
             }
-            String id = UUID.randomUUID().toString();
+
             RestoreOrder order =
                     options.action() == RestoreOptions.Action.TEST
                             ? planner.test(id, host, target)
@@ -152,6 +147,31 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
                 rejections.isEmpty()
                         ? "no member can run the restore; check the name of the cluster, and start the daemons"
                         : rejections.get(0));
+    }
+
+    /**
+     * Nobody reads the output of a timer. So if no standby passes the check, the best one runs the
+     * test regardless, and records why it fails.
+     */
+    private RestoreOrder scheduledTest(RestorePlanner planner, Plan plan) {
+        List<String> hosts = planner.testCandidates();
+        if (planner.current().isPresent() || hosts.isEmpty()) {
+            throw new StepFailure(
+                    planner.current().isPresent()
+                            ? "another restore is unfinished"
+                            : "no standby is streaming");
+        }
+        RestoreTarget end = options.target().orElseThrow();
+        for (String host : hosts) {
+            try {
+                RestoreOrder order = planner.test(id, host, end);
+                check(order, planner.view(), plan);
+                return order;
+            } catch (StepFailure e) {
+                plan.note("The check has failed on " + e.getMessage() + ".");
+            }
+        }
+        return planner.test(id, hosts.get(0), end);
     }
 
     private void check(RestoreOrder order, ClusterView view, Plan plan) {

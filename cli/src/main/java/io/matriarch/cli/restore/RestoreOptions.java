@@ -25,6 +25,7 @@ public record RestoreOptions(
         FINISH,
         ABANDON,
         TEST,
-        END_TEST
+        /** A test that a timer starts. It yields to every run, even to another test. */
+        SCHEDULED_TEST
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.view;
 
+import io.matriarch.engine.api.BackupsDocument;
 import io.matriarch.engine.api.CandidateStatus;
 import io.matriarch.engine.api.ExplanationDocument;
 import io.matriarch.engine.codec.IsoTime;
@@ -55,8 +56,33 @@ public record ExplanationText(ExplanationDocument document, Clock clock) {
         document.ifSiteIsLost().ifPresent(losses -> addSites(lines, losses));
         lines.add("");
         lines.addAll(members(document.members(), member));
+        document.backups().ifPresent(backups -> lines.addAll(List.of("", backups(backups))));
         document.hints().forEach(hint -> lines.addAll(List.of("", "Hint: " + hint)));
         return lines;
+    }
+
+    private String backups(BackupsDocument backups) {
+        String window =
+                switch (backups.state()) {
+                    case "restorable" ->
+                            "You can restore to any time from %s to the end of the WAL archive. The newest backup, %s, was finished at %s."
+                                    .formatted(
+                                            time(backups.restorableFrom().orElse("")),
+                                            backups.newestBackup().orElse(""),
+                                            time(backups.newestBackupAt().orElse("")));
+                    case "first_backup_running" ->
+                            "Nothing can be restored yet: the first backup is running.";
+                    case "no_backup" -> "Nothing can be restored: the cluster has no backup.";
+                    default ->
+                            "It is not known what can be restored: "
+                                    + backups.error()
+                                            .orElse("the backup tool cannot list its backups")
+                                    + ".";
+                };
+        return window
+                + backups.testedAt()
+                        .map(at -> " A restore last succeeded at " + time(at) + ".")
+                        .orElse(" No restore has been tested.");
     }
 
     private static void addSites(List<String> lines, ExplanationDocument.Sites losses) {

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.api.BackupsDocument;
 import io.matriarch.engine.api.DryRunDocument;
 import io.matriarch.engine.api.ExplanationDocument;
 import io.matriarch.engine.api.JournalDocument;
@@ -10,6 +11,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.port.Insight;
+import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.rest.ClusterSettings;
 import io.matriarch.engine.rest.SwitchoverChecks;
@@ -40,6 +42,7 @@ final class ExplainEndpoints {
 
     private static final Duration YOUNG = Duration.ofSeconds(1);
 
+    private final MemberControl control;
     private final Insight insight;
     private final MemberChecks checks;
     private final ClusterStore store;
@@ -56,6 +59,7 @@ final class ExplainEndpoints {
     }
 
     ExplainEndpoints(RestServer.Parts parts, StoreThreads threads) {
+        this.control = parts.control();
         this.insight = parts.control().insight();
         this.checks = parts.checks();
         this.store = parts.store();
@@ -69,7 +73,7 @@ final class ExplainEndpoints {
         return request.target().asksFor("history")
                 ? CompletableFuture.completedFuture(
                         Response.json(200, new JournalDocument(insight.changes())))
-                : latest().explanation();
+                : checks.refreshBackups().thenCompose(listed -> latest().explanation());
     }
 
     /** The problems of the cluster, also while the DCS is down. */
@@ -170,7 +174,9 @@ final class ExplainEndpoints {
     }
 
     private Response withHints(Explanation explanation) {
-        return Response.json(200, ExplanationDocument.of(explanation, checks.hints()));
+        Optional<BackupsDocument> backups =
+                control.backups().map(it -> BackupsDocument.of(it, control.report().settings()));
+        return Response.json(200, ExplanationDocument.of(explanation, backups, checks.hints()));
     }
 
     private static Response problemsOf(Explanation all) {

@@ -26,6 +26,9 @@ public interface MemberChecks {
     /** The same of each member that responds in time. */
     CompletionStage<Map<String, AlteredSettings>> alteredSettings(ClusterView view);
 
+    /** Has the leader list the backups again. Completes within two seconds, even if that hangs. */
+    CompletionStage<Void> refreshBackups();
+
     /** Advice that is not a problem, and so raises no alert. Does not block. */
     List<String> hints();
 }

@@ -5,6 +5,7 @@ import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.HealthChecks;
@@ -26,7 +27,8 @@ final class StatusEndpoints {
     private volatile Optional<Told> told = Optional.empty();
 
     /** The parts of the status document that change between two reports. */
-    private record Extras(List<Problem> problems, Optional<Long> leaseSeconds) {}
+    private record Extras(
+            List<Problem> problems, Optional<Long> leaseSeconds, Optional<BackupState> backups) {}
 
     /** The status document as text, and all that it tells of. */
     private record Told(MemberReport report, boolean failsafe, Extras extras, String text) {
@@ -104,7 +106,10 @@ final class StatusEndpoints {
     private String document(MemberReport report) {
         boolean failsafeNow = failsafe.getAsBoolean();
         Extras extras =
-                new Extras(control.problems(), control.leaseLeft().map(Duration::toSeconds));
+                new Extras(
+                        control.problems(),
+                        control.leaseLeft().map(Duration::toSeconds),
+                        control.backups());
         Optional<Told> last = told.filter(each -> each.isOf(report, failsafeNow, extras));
         if (last.isPresent()) {
             return last.get().text();
@@ -112,7 +117,11 @@ final class StatusEndpoints {
         String text =
                 DocumentCodec.text(
                         StatusDocument.of(
-                                report, failsafeNow, extras.leaseSeconds(), extras.problems()));
+                                report,
+                                failsafeNow,
+                                extras.leaseSeconds(),
+                                extras.problems(),
+                                extras.backups()));
         told = Optional.of(new Told(report, failsafeNow, extras, text));
         return text;
     }

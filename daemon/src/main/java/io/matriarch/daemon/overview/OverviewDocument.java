@@ -1,6 +1,7 @@
 package io.matriarch.daemon.overview;
 
 import io.matriarch.engine.api.ClusterDocument;
+import io.matriarch.engine.api.DocumentCodec;
 import io.matriarch.engine.api.ReportedState;
 import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.codec.IsoTime;
@@ -57,6 +58,10 @@ record OverviewDocument(
                 .ifPresent(request -> document.put("scheduled_switchover", switchover(request)));
         report.lastView().ifPresent(view -> MaintenanceRunCodec.putProgress(document, view));
         leader().ifPresent(name -> document.put("lease", lease(name)));
+        leader().flatMap(this::status)
+                .flatMap(status -> status.document().matriarch())
+                .flatMap(StatusDocument.Extension::backups)
+                .ifPresent(backups -> document.put("backups", DocumentCodec.write(backups)));
         Map<String, Map<String, Object>> byName = new TreeMap<>();
         lost.stream()
                 .filter(entry -> !isRemoved(entry.member()))

@@ -11,6 +11,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
 import io.matriarch.postgres.LocalPostgres;
+import io.matriarch.postgres.restore.BackupMonitor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -26,9 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the checks of the REST API to the local PostgreSQL and to the other members. */
-record DaemonChecks(LocalPostgres postgres, Supplier<RestClient> client) implements MemberChecks {
+record DaemonChecks(LocalPostgres postgres, BackupMonitor backups, Supplier<RestClient> client)
+        implements MemberChecks {
     private static final Logger LOG = LoggerFactory.getLogger(DaemonChecks.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    private static final long LISTING_WAIT_SECONDS = 2;
 
     @Override
     public Optional<String> restartError() {
@@ -103,10 +107,24 @@ record DaemonChecks(LocalPostgres postgres, Supplier<RestClient> client) impleme
     }
 
     @Override
+    public CompletionStage<Void> refreshBackups() {
+        return backups.refresh().completeOnTimeout(null, LISTING_WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
     public List<String> hints() {
-        return postgres.isPrimaryWithoutArchiving()
-                ? List.of(
-                        "WAL archiving is off. A replica is not a backup; see backups.md in the manual to set up point-in-time recovery.")
-                : List.of();
+        return postgres.primaryArchives()
+                .map(
+                        archives -> {
+                            if (!archives) {
+                                return List.of(
+                                        "WAL archiving is off. A replica is not a backup; see backups.md in the manual to set up point-in-time recovery.");
+                            }
+                            return backups.canList()
+                                    ? List.<String>of()
+                                    : List.of(
+                                            "WAL archiving is on, but Matriarch cannot tell whether there is a backup. That needs pgBackRest or Barman in restore.tool; see backups.md in the manual.");
+                        })
+                .orElse(List.of());
     }
 }

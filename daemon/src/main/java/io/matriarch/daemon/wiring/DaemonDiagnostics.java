@@ -1,6 +1,7 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
 import io.matriarch.engine.port.Fault;
@@ -8,6 +9,7 @@ import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.postgres.LocalPostgres;
+import io.matriarch.postgres.restore.BackupMonitor;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Section;
@@ -16,6 +18,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -31,6 +34,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
     private final HaMember member;
     private final Supplier<List<Fault>> poolers;
     private final CertificateMonitor certificates;
+    private final BackupMonitor backups;
     private final DcsProbe probe;
     private final CpuMonitor cpu = new CpuMonitor(Path.of("/"));
     private final boolean raftVoter;
@@ -44,6 +48,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
             HaMember member,
             Supplier<List<Fault>> poolers,
             CertificateMonitor certificates,
+            BackupMonitor backups,
             Ticker ticker) {
         Section section = local.config().dcs();
         boolean embedded = section.name().equals("raft");
@@ -53,6 +58,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         this.member = member;
         this.poolers = poolers;
         this.certificates = certificates;
+        this.backups = backups;
         this.probe = new DcsProbe(dcs, embedded, ticker);
         this.raftVoter = isRaftVoter(section);
         this.raftDirectory =
@@ -68,6 +74,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
 
     @Override
     public void diagnoseServer(Consumer<ServerDiagnostics> to) {
+        backups.poll();
         List<Fault> faults = new ArrayList<>(poolers.get());
         faults.addAll(certificates.poll(tlsFiles()));
         local.reloadError()
@@ -87,6 +94,11 @@ final class DaemonDiagnostics implements DiagnosticsPort {
             LOG.debug("could not list the TLS files", e);
             return List.of();
         }
+    }
+
+    @Override
+    public Optional<BackupState> backups() {
+        return backups.state();
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.matriarch.engine.shell.HaMember;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.lifecycle.StartupGuard;
 import io.matriarch.postgres.pooler.Poolers;
+import io.matriarch.postgres.restore.BackupMonitor;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.LocalPostgresSetup;
 import io.matriarch.spi.Dcs;
@@ -89,7 +90,12 @@ public final class MemberProcess {
 
     private record Backend(NameCheckedDcs dcs, DcsShutdown shutdown, ClusterStore store) {}
 
-    private record Running(HaMember member, RestServer rest, Poolers poolers, Backend backend) {}
+    private record Running(
+            HaMember member,
+            RestServer rest,
+            Poolers poolers,
+            BackupMonitor backups,
+            Backend backend) {}
 
     /**
      * @param local the configuration
@@ -266,6 +272,11 @@ public final class MemberProcess {
                         openJournal(postgres));
         effective = member::config;
         metrics.problems(member::problems);
+        metrics.backups(member::backups);
+        BackupMonitor backups =
+                closing(
+                        postgres.procedures()
+                                .backupMonitor(member::report, () -> local.config().restore()));
         poolers.configure(config.poolers());
         member.usePoolers(poolers, poolers);
         UpgradeService upgrade =
@@ -273,7 +284,7 @@ public final class MemberProcess {
                         postgres.procedures(),
                         new UpgradeConnections(member, store, () -> client),
                         decision);
-        RestoreService restore = restoreService(postgres, member, store, decision);
+        RestoreService restore = restoreService(postgres, member, store, backups, decision);
         ElectionConnections election =
                 new ElectionConnections(to -> peers.ask(to, ElectionConnections.TIMEOUT));
         decision.watchedBy(
@@ -295,14 +306,14 @@ public final class MemberProcess {
                                 peers::ask,
                                 () -> diagnosticClient,
                                 postgres::problems,
-                                new DaemonChecks(postgres, () -> diagnosticClient),
+                                new DaemonChecks(postgres, backups, () -> diagnosticClient),
                                 this::reload,
                                 decision,
                                 Clock.systemUTC(),
                                 metrics));
         relay.tell(rest);
         rest.serve(closing(upgrade), closing(restore));
-        start(new Running(member, rest, poolers, backend), gate, postgres, decision);
+        start(new Running(member, rest, poolers, backups, backend), gate, postgres, decision);
         return awaitEnd(member, postgres, dcs);
     }
 
@@ -338,16 +349,22 @@ public final class MemberProcess {
                 parts.member(),
                 () -> parts.poolers().faults(parts.member().report()),
                 certificates,
+                parts.backups(),
                 decision);
     }
 
     private RestoreService restoreService(
-            LocalPostgres postgres, HaMember member, ClusterStore store, DecisionLane decision) {
+            LocalPostgres postgres,
+            HaMember member,
+            ClusterStore store,
+            BackupMonitor backups,
+            DecisionLane decision) {
         return new RestoreService(
                 postgres.procedures(),
                 new RestoreConnections(member, store, () -> client, () -> local.config().poolers()),
                 decision,
-                () -> local.config().restore());
+                () -> local.config().restore(),
+                backups);
     }
 
     private int awaitEnd(HaMember member, LocalPostgres postgres, NameCheckedDcs dcs)

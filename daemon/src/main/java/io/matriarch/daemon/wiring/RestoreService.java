@@ -1,13 +1,16 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.api.BackupsDocument;
 import io.matriarch.engine.api.StepDocuments;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.restore.RestoreProcedure;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.LocalProcedures;
+import io.matriarch.postgres.restore.BackupMonitor;
 import io.matriarch.postgres.restore.MemberRestore;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -16,22 +19,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** This member's part in a restore: the runner, and {@code POST /restore}. */
 final class RestoreService extends ProcedureService {
+    /** Leaves time for the response within the limit of matriarchctl. */
+    private static final long LISTING_WAIT_SECONDS = 7;
+
     private final MemberRestore restore;
+    private final BackupMonitor backups;
+    private final MemberControl member;
 
     RestoreService(
             LocalProcedures local,
             RestoreConnections cluster,
             Scheduler scheduler,
-            Supplier<Optional<RestoreConfig>> config) {
-        this(local.restore(cluster, config), local, cluster, scheduler);
+            Supplier<Optional<RestoreConfig>> config,
+            BackupMonitor backups) {
+        this(local.restore(cluster, config), backups, local, cluster, scheduler);
     }
 
     private RestoreService(
             MemberRestore restore,
+            BackupMonitor backups,
             LocalProcedures local,
             RestoreConnections cluster,
             Scheduler scheduler) {
@@ -42,6 +53,8 @@ final class RestoreService extends ProcedureService {
                 cluster,
                 scheduler);
         this.restore = restore;
+        this.backups = backups;
+        this.member = cluster.member;
     }
 
     @Override
@@ -61,6 +74,14 @@ final class RestoreService extends ProcedureService {
                                 request.truthy("promote"),
                                 notes::add);
                 yield new StepDocuments.RestoreCheck(source, notes);
+            }
+            case "backups" -> {
+                backups.refresh()
+                        .completeOnTimeout(null, LISTING_WAIT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+                yield new StepDocuments.Backups(
+                        backups.state()
+                                .map(it -> BackupsDocument.of(it, member.report().settings())));
             }
             case "effects" -> new StepDocuments.Effects(restore.effects());
             case "archive" -> new StepDocuments.Archived(restore.archiveWal().toString());

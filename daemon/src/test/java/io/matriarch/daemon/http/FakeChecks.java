@@ -44,6 +44,11 @@ final class FakeChecks implements MemberChecks {
     }
 
     @Override
+    public CompletionStage<Void> refreshBackups() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
     public List<String> hints() {
         return hints;
     }

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
  *
  * @param toldBy the member that responds
  * @param storeAnswers whether the DCS is reachable
+ * @param backups absent unless the leader responds
  * @param problems absent if the member runs a release without problem checks
  */
 public record ExplanationDocument(
@@ -31,6 +32,7 @@ public record ExplanationDocument(
         String ifStoreIsSilent,
         Optional<Sites> ifSiteIsLost,
         List<CandidateStatus> members,
+        Optional<BackupsDocument> backups,
         @OmitEmpty List<String> hints) {
     /** The leader, and the rule that made it the leader. */
     public record Leader(
@@ -46,7 +48,8 @@ public record ExplanationDocument(
     /** What would follow the loss of each site. */
     public record Sites(List<SiteLosses.Loss> sites, @OmitEmpty String assumption) {}
 
-    public static ExplanationDocument of(Explanation source, List<String> hints) {
+    public static ExplanationDocument of(
+            Explanation source, Optional<BackupsDocument> backups, List<String> hints) {
         Explanation.Succession next = source.ifLeaderDies();
         Optional<Number> within = Optional.of(seconds(next.within()));
         return new ExplanationDocument(
@@ -63,6 +66,7 @@ public record ExplanationDocument(
                 source.ifStoreIsSilent(),
                 source.ifSiteIsLost().map(it -> new Sites(it.sites(), it.assumption())),
                 source.prospects().stream().map(CandidateStatus::of).toList(),
+                backups,
                 hints);
     }
 

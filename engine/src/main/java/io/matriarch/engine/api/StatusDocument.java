@@ -18,6 +18,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
@@ -141,7 +142,8 @@ public record StatusDocument(
             Optional<String> failsafe,
             Optional<ElectionReport> election,
             Optional<Number> leaseSecondsLeft,
-            @OmitEmpty List<Problem> problems) {}
+            @OmitEmpty List<Problem> problems,
+            Optional<BackupsDocument> backups) {}
 
     /**
      * @param failsafeActive the member leads without the DCS, or has acknowledged a leader that
@@ -151,7 +153,8 @@ public record StatusDocument(
             MemberReport report,
             boolean failsafeActive,
             Optional<Long> leaseSecondsLeft,
-            List<Problem> problems) {
+            List<Problem> problems,
+            Optional<BackupState> backups) {
         ReportedState reported = new ReportedState(report);
         Optional<PostgresStatus> status = reported.status();
         Optional<LocalState> local = report.local();
@@ -175,7 +178,8 @@ public record StatusDocument(
                                 .map(FailsafeReport::sentence),
                         report.currentElection(),
                         leaseSecondsLeft.map(Number.class::cast),
-                        problems);
+                        problems,
+                        backups.map(it -> BackupsDocument.of(it, report.settings())));
         return new StatusDocument(
                 Optional.of(reported.state()),
                 status.map(PostgresStatus::postmasterStartTime),

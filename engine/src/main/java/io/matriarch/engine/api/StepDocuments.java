@@ -1,6 +1,7 @@
 package io.matriarch.engine.api;
 
 import java.util.List;
+import java.util.Optional;
 
 /** The responses to single steps of {@code POST /restore} and {@code POST /upgrade}. */
 public final class StepDocuments {
@@ -8,6 +9,9 @@ public final class StepDocuments {
 
     /** The step {@code check} of a restore: the backup that would be used. */
     public record RestoreCheck(@Required String source, List<String> notes) {}
+
+    /** The step {@code backups}: empty unless this member leads, and has listed the repository. */
+    public record Backups(Optional<BackupsDocument> backups) {}
 
     /** The step {@code effects}: what a cutover would do to the restored data. */
     public record Effects(List<String> notes) {}

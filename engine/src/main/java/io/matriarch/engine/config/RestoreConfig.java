@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,13 +11,17 @@ import java.util.Optional;
  * @param name pgBackRest's stanza or Barman's server
  * @param options more arguments for the backup tool's restore command
  * @param restoreCommand replaces the backup tool's command for reading a WAL file
+ * @param backupMaxAge empty if the newest backup may have any age
+ * @param testInterval empty if no restore tests are scheduled
  */
 public record RestoreConfig(
         Tool tool,
         String command,
         Optional<String> name,
         List<String> options,
-        Optional<String> restoreCommand) {
+        Optional<String> restoreCommand,
+        Optional<Duration> backupMaxAge,
+        Optional<Duration> testInterval) {
     /** The backup tool. */
     public enum Tool {
         PGBACKREST,

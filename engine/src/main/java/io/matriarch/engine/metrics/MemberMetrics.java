@@ -1,9 +1,11 @@
 package io.matriarch.engine.metrics;
 
 import io.matriarch.engine.codec.Product;
+import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.RestoreTestResult;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
@@ -29,6 +31,7 @@ public final class MemberMetrics {
     private final RoleChanges roles = new RoleChanges();
     private volatile Supplier<Optional<Boolean>> guardian = Optional::empty;
     private volatile Supplier<List<Problem>> problems = List::of;
+    private volatile Supplier<Optional<BackupState>> backups = Optional::empty;
 
     /**
      * @param scheduler the decision lane
@@ -54,6 +57,11 @@ public final class MemberMetrics {
         problems = current;
     }
 
+    /** Sets the source of the metrics about backups, which is empty except on the leader. */
+    public void backups(Supplier<Optional<BackupState>> current) {
+        backups = current;
+    }
+
     /** Takes notice of what the member has become. Called on the decision lane. */
     public void see(MemberReport report) {
         takeovers.see(report, scheduler.wall());
@@ -76,7 +84,38 @@ public final class MemberMetrics {
         writeHealth(report, text);
         calls.write(text);
         writeLag(report, text);
+        writeBackups(
+                backups.get()
+                        .filter(it -> it.config().tool() != RestoreConfig.Tool.COMMAND)
+                        .map(BackupState::listing),
+                text);
         writeRestoreTest(RestoreTestResult.in(report.settings().document()), text);
+    }
+
+    private static void writeBackups(Optional<BackupState.Listing> listing, MetricsText text) {
+        MetricsText.Family readable =
+                text.gauge(
+                        "matriarch_backup_repository_readable",
+                        "Value is 1 if the backup repository could be read, 0 otherwise. Reported by the leader only.");
+        listing.ifPresent(it -> readable.sample(it.error().isEmpty() ? 1 : 0));
+        Optional<BackupState.Listing> known =
+                listing.filter(it -> it.phase() != BackupState.Phase.UNKNOWN);
+        MetricsText.Family newest =
+                text.gauge(
+                        "matriarch_backup_newest_timestamp_seconds",
+                        "Epoch seconds at which the newest usable backup was finished, 0 if there is none. Reported by the leader only.");
+        known.ifPresent(
+                it ->
+                        newest.sample(
+                                it.window().map(BackupState.Window::newest).orElse(Instant.EPOCH)));
+        MetricsText.Family oldest =
+                text.gauge(
+                        "matriarch_backup_oldest_timestamp_seconds",
+                        "Epoch seconds at which the oldest usable backup was finished, 0 if there is none. Reported by the leader only.");
+        known.ifPresent(
+                it ->
+                        oldest.sample(
+                                it.window().map(BackupState.Window::oldest).orElse(Instant.EPOCH)));
     }
 
     private static void writeRestoreTest(RestoreTestResult last, MetricsText text) {

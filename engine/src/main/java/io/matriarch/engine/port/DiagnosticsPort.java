@@ -1,5 +1,6 @@
 package io.matriarch.engine.port;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -10,6 +11,14 @@ public interface DiagnosticsPort {
 
     /** Examines the local PostgreSQL. */
     void diagnoseServer(Consumer<ServerDiagnostics> to);
+
+    /**
+     * The last listing of the backup repository; empty except on the leader. Any thread may call
+     * it.
+     */
+    default Optional<BackupState> backups() {
+        return Optional.empty();
+    }
 
     /** Asks the other members, on other threads and connections than the HA loop uses. */
     PeerPort peers();

@@ -63,6 +63,11 @@ public interface MemberControl {
         return List.of();
     }
 
+    /** The last listing of the backup repository; empty except on the leader. Never blocks. */
+    default Optional<BackupState> backups() {
+        return Optional.empty();
+    }
+
     /** The time until the leader lease expires; empty unless this member holds it. Never blocks. */
     default Optional<Duration> leaseLeft() {
         return Optional.empty();

@@ -55,10 +55,25 @@ public record RestoreOrder(
     public enum Origin {
         /** It named a target. */
         TARGET,
-        /** It was {@code --test}, which may replace and discard only its own kind. */
+        /** It was {@code --test}, which discards only its own kind, and yields to any procedure. */
         TEST,
         /** It acts on the data that is there. */
         FOLLOW_UP
+    }
+
+    /** The order of this run, if the run is a restore test or discards the data of one. */
+    public static Optional<RestoreOrder> testIn(MaintenanceRun run) {
+        boolean test =
+                run.procedure().equals(MaintenanceRun.RESTORE)
+                        && new Fields(run.data())
+                                .child(KEY)
+                                .text("origin")
+                                .equals(Optional.of(Origin.TEST.name()));
+        return test ? Optional.of(in(run.data())) : Optional.empty();
+    }
+
+    public boolean isTest() {
+        return origin == Origin.TEST;
     }
 
     /** The data that a cutover brings into service. */
@@ -76,8 +91,16 @@ public record RestoreOrder(
         return goal == Goal.PROMOTE && cutover.hadPrimary() && cutover.serving().isPresent();
     }
 
-    public boolean asksForTheSameAs(RestoreOrder other) {
-        return id.equals(other.id) && attempt == other.attempt && members.equals(other.members);
+    /**
+     * Whether the daemons are already working on this order, so that a command only has to watch.
+     */
+    public boolean isCarriedOutBy(MaintenanceRun run) {
+        RestoreOrder other = in(run.data());
+        return run.isRunByDaemons()
+                && run.error().isEmpty()
+                && id.equals(other.id)
+                && attempt == other.attempt
+                && members.equals(other.members);
     }
 
     RestoreOrder with(Cutover next) {

@@ -5,11 +5,13 @@ import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.procedure.MemberProgress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -30,6 +32,14 @@ public record RestorePlanner(
         Refusal(String message) {
             super(message);
         }
+    }
+
+    /** A planner for the members that have reported this progress. */
+    public static RestorePlanner of(
+            ClusterView view, Map<String, MemberProgress> progress, List<String> skipped) {
+        Map<String, Optional<RestoreState>> states = new TreeMap<>();
+        progress.forEach((name, member) -> states.put(name, RestoreState.of(member.state())));
+        return new RestorePlanner(view, states, skipped);
     }
 
     private static void require(boolean condition, String message) {
@@ -121,9 +131,7 @@ public record RestorePlanner(
                                         0,
                                         Cutover.NONE,
                                         Optional.empty()));
-        if (isRunning(goal)
-                && order.target().equals(target)
-                && order.origin() != RestoreOrder.Origin.TEST) {
+        if (isRunning(goal) && order.target().equals(target) && !order.isTest()) {
             return withMembers(order);
         }
         require(
@@ -147,14 +155,49 @@ public record RestorePlanner(
         return recover(newId, host, target, false).with(target, RestoreOrder.Origin.TEST);
     }
 
+    /**
+     * Cancels a restore test, and discards its data. A test holds no member, so one that has left
+     * the DCS is skipped; a later test removes its files. A member with the data of another restore
+     * keeps it.
+     */
     public RestoreOrder endTest() {
         requireOnlyTest();
-        return remove(false);
+        RestoreOrder order = unfinished();
+        Map<String, Optional<RestoreState>> members = new TreeMap<>(responses);
+        members.values().removeIf(state -> state.filter(it -> !it.order().isTest()).isPresent());
+        List<String> gone =
+                Stream.of(order.host()).filter(host -> !view.members().containsKey(host)).toList();
+        return new RestorePlanner(view, members, gone)
+                .remove(false)
+                .with(order.target(), RestoreOrder.Origin.TEST);
+    }
+
+    /**
+     * Whether the unfinished restore is a test. Without a run in the DCS, all members must agree.
+     */
+    public boolean hasOnlyTest() {
+        return current().filter(RestoreOrder::isTest).isPresent()
+                && (run().isPresent() || states().allMatch(state -> state.order().isTest()));
+    }
+
+    /**
+     * The members that may run a scheduled test, the best first. The primary is spared the load
+     * unless the cluster has no other member, not even one that is down.
+     */
+    public List<String> testCandidates() {
+        boolean alone =
+                view.members().size() == 1
+                        && view.leaderMember().flatMap(Member::term).stream()
+                                .allMatch(term -> term.members().size() <= 1);
+        return candidates().stream()
+                .filter(name -> view.isLeader(name) ? alone : view.isInService(name))
+                .sorted(Comparator.comparing(view.sync()::names))
+                .toList();
     }
 
     private void requireOnlyTest() {
         require(
-                current().stream().allMatch(order -> order.origin() == RestoreOrder.Origin.TEST),
+                current().isEmpty() || hasOnlyTest(),
                 "another restore is in use, and a test does not replace it");
     }
 

@@ -96,9 +96,11 @@ final class RestoreStatus {
 
     private static Directive recordingTest(
             RestoreFacts f, Directive.Write write, Optional<String> error) {
-        return write.recording(
-                RestoreTestResult.in(f.raw().view().config().orElseThrow())
-                        .after(f.raw().wall(), error));
+        return write.recording(results(f).after(f.raw().wall(), error));
+    }
+
+    private static RestoreTestResult results(RestoreFacts f) {
+        return RestoreTestResult.in(f.raw().view().config().orElseThrow());
     }
 
     private static Directive ended(RestoreFacts f, MaintenanceRun run) {
@@ -118,7 +120,8 @@ final class RestoreStatus {
                                             "The cluster runs on the %s data. Take a new backup and test your application. Then run matriarchctl restore with --finish%s."
                                                     .formatted(
                                                             order.incoming().text(),
-                                                            wayBack(order))));
+                                                            wayBack(order))))
+                            .recording(results(f).afterCutover(f.raw().wall()));
             case CANCEL ->
                     Directive.Write.of(
                             idle.withStatus(
@@ -134,7 +137,7 @@ final class RestoreStatus {
 
     private static String hintAtTarget(RestoreFacts f) {
         return report(f)
-                + (f.order().origin() == RestoreOrder.Origin.TEST
+                + (f.order().isTest()
                         ? "\nThe restore test has passed. If its data is not deleted now, run matriarchctl restore with --discard."
                         : "\nThen run matriarchctl restore with --discard, with another target, or with --promote to rewind the whole cluster.");
     }

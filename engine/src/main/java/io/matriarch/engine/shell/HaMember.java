@@ -7,6 +7,7 @@ import io.matriarch.engine.decide.rules.Handovers;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ScheduledRestart;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.DiagnosticsPort;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.Insight;
@@ -206,6 +207,11 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
     @Override
     public List<Problem> problems() {
         return loop.problems.problems();
+    }
+
+    @Override
+    public Optional<BackupState> backups() {
+        return loop.problems.backups();
     }
 
     @Override

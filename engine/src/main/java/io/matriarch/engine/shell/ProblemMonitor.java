@@ -8,6 +8,7 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ProblemCode;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
 import io.matriarch.engine.port.ObservationPort;
@@ -64,7 +65,7 @@ final class ProblemMonitor {
     private final List<CompletableFuture<Result>> requests = new ArrayList<>();
 
     private volatile ProblemTracker tracker = ProblemTracker.EMPTY;
-    private Optional<DiagnosticsPort> diagnostics = Optional.empty();
+    private volatile Optional<DiagnosticsPort> diagnostics = Optional.empty();
     private Scheduler.Cancellable timer = () -> {};
     private boolean checking;
     private boolean healthy = true;
@@ -99,6 +100,11 @@ final class ProblemMonitor {
     /** The problems that this member tracks. May be called from any thread. */
     List<Problem> problems() {
         return tracker.problems();
+    }
+
+    /** May be called from any thread. */
+    Optional<BackupState> backups() {
+        return diagnostics.flatMap(DiagnosticsPort::backups);
     }
 
     /** As of the last check. */
@@ -202,7 +208,8 @@ final class ProblemMonitor {
                         survey.leaderServer(),
                         survey.unregisteredServers(),
                         server,
-                        dcsFacts());
+                        dcsFacts(),
+                        backups());
         List<CompletableFuture<Result>> served = askedMembers ? List.copyOf(requests) : List.of();
         requests.removeAll(served);
         Executor thread = askedMembers ? scheduler.background() : Runnable::run;

@@ -186,7 +186,8 @@ final class Situation {
     Map<String, Object> patroniFields(boolean failsafe) {
         Map<String, Object> json =
                 DocumentCodec.write(
-                        StatusDocument.of(report(), failsafe, Optional.empty(), List.of()));
+                        StatusDocument.of(
+                                report(), failsafe, Optional.empty(), List.of(), Optional.empty()));
         json.remove("matriarch");
         return json;
     }

@@ -150,10 +150,9 @@ public final class Diagnostics {
         return AlteredSettingsQuery.run(installation.get());
     }
 
-    /** Whether the server was last seen as a primary with {@code archive_mode = off}. */
-    public boolean isPrimaryWithoutArchiving() {
-        return lifecycle.role() == Role.PRIMARY
-                && activity().filter(it -> !it.archiving()).isPresent();
+    /** Whether {@code archive_mode} is on; empty unless the server was last seen as a primary. */
+    public Optional<Boolean> primaryArchives() {
+        return activity().filter(any -> lifecycle.role() == Role.PRIMARY).map(Activity::archiving);
     }
 
     /** Closes the connection to PostgreSQL. */

@@ -45,6 +45,16 @@ record Backup(
         return target.time().filter(time -> time.toInstant().isBefore(finishedAt)).isPresent();
     }
 
+    /** Why this backup cannot restore the present data of this cluster. */
+    Optional<String> objection(int clusterMajor, String clusterId, WalDirectory.Timeline branch) {
+        if (major != clusterMajor) {
+            return Optional.of("it is from PostgreSQL " + major);
+        }
+        return systemId.filter(id -> !id.equals(clusterId))
+                .map("it is from another cluster, with system identifier "::concat)
+                .or(() -> objection(RestoreTarget.of(RestoreTarget.Kind.END, ""), branch));
+    }
+
     /** Why this backup cannot reach the target along these timelines. */
     Optional<String> objection(RestoreTarget target, WalDirectory.Timeline branch) {
         if (isAfterTimeOf(target) || target.lsn().filter(end::after).isPresent()) {

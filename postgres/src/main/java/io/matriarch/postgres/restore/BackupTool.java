@@ -19,6 +19,21 @@ interface BackupTool {
 
     Backup describe(String label) throws IOException;
 
+    /** Like {@link #describe}, but it may leave out the tablespaces to save a call. */
+    default Backup summarize(String label) throws IOException {
+        return describe(label);
+    }
+
+    /** Whether a backup is being taken. */
+    default boolean isBackupRunning() throws IOException {
+        return false;
+    }
+
+    /** Those of {@link #labels} whose files, or the files of a backup that they need, are gone. */
+    default List<String> deletedBackups() throws IOException {
+        return List.of();
+    }
+
     /** The repositories whose backups {@link #labels} has left out. */
     default List<String> unreadableRepositories() throws IOException {
         return List.of();

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Calls Barman, on this node or through ssh. */
@@ -32,11 +33,22 @@ record Barman(RestoreConfig config, String server, ProgramRunner programs) imple
                                                 .toList()))));
     }
 
+    private Stream<Fields> list() throws IOException {
+        return query("list-backup", server).children(server).stream();
+    }
+
+    @Override
+    public boolean isBackupRunning() throws IOException {
+        return list().anyMatch(
+                        backup ->
+                                Set.of("STARTED", "WAITING_FOR_WALS")
+                                        .contains(backup.required("status")));
+    }
+
     @Override
     public Optional<List<String>> labels() throws IOException {
         return Optional.of(
-                query("list-backup", server).children(server).stream()
-                        .filter(backup -> backup.required("status").equals("DONE"))
+                list().filter(backup -> backup.required("status").equals("DONE"))
                         .map(backup -> backup.required("backup_id"))
                         .sorted(Comparator.reverseOrder())
                         .toList());

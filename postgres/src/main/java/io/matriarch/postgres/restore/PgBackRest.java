@@ -9,6 +9,7 @@ import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -118,9 +119,52 @@ final class PgBackRest implements BackupTool {
 
     @Override
     public Backup describe(String label) throws IOException {
-        Fields info = info("--set=" + label);
+        return read(info("--set=" + label), label);
+    }
+
+    @Override
+    public Backup summarize(String label) throws IOException {
+        return read(overview(), label);
+    }
+
+    /** A backup that runs on the repository host has this lock on the primary's host too. */
+    @Override
+    public boolean isBackupRunning() throws IOException {
+        return overview().child("status").child("lock").child("backup").truthy("held");
+    }
+
+    /** The output of {@code info} comes from an index, which only the next backup corrects. */
+    @Override
+    public List<String> deletedBackups() throws IOException {
+        Map<Integer, List<String>> directories = new HashMap<>();
+        List<String> deleted = new ArrayList<>();
+        for (Fields backup : overview().children("backup")) {
+            int repository = backup.child("database").integer("repo-key");
+            if (!directories.containsKey(repository)) {
+                directories.put(
+                        repository,
+                        programs.query(
+                                        words(
+                                                "repo-ls",
+                                                "--log-level-console=error",
+                                                "--repo=" + repository,
+                                                "backup/" + stanza))
+                                .lines()
+                                .toList());
+            }
+            List<String> present = directories.get(repository);
+            if (!present.contains(backup.required("label"))
+                    || !present.containsAll(backup.texts("reference"))) {
+                deleted.add(backup.required("label"));
+            }
+        }
+        return deleted;
+    }
+
+    private Backup read(Fields info, String label) throws IOException {
         Fields backup =
                 info.children("backup").stream()
+                        .filter(it -> it.required("label").equals(label))
                         .findFirst()
                         .orElseThrow(() -> new IOException("backup " + label + " has expired"));
         Fields key = backup.child("database");

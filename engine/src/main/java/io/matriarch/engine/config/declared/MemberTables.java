@@ -110,10 +110,12 @@ final class MemberTables {
     private static final String RESTORE =
             """
             tool | word pgbackrest barman command | | reload | Backup tool. With `command`, your own command restores the backup.
-            command | text | | reload | The backup tool with its global options, such as `ssh barman@backup barman`, or your own command. The default is `pgbackrest` or `barman`.
+            command | text | | reload | The backup tool with its global options, such as `pgbackrest --config=FILE` or `ssh barman@backup barman`, or your own command. The default is `pgbackrest` or `barman`.
             name | text | | reload | pgBackRest's stanza or Barman's server. The default is `scope`.
             options | lines | | reload | More arguments for `pgbackrest restore`, `barman recover` or your own command, one in each entry.
             restore_command | text | | reload | Reads one file from the WAL archive. The default is the backup tool's own, or else the one in `postgresql.recovery_conf`.
+            backup_max_age | time | 9d | reload | [Report a problem](backup-tools.md#backup-monitoring) if the newest backup is older. 0 turns the check off. The leader's value applies.
+            test_interval | time | 0 | reload | How often `restore --test --if-due` runs a [restore test](backup-tools.md#scheduled-restore-tests). 0 means never. The leader's value applies.
             """;
 
     private static final String POOLERS =

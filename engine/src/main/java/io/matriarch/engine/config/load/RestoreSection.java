@@ -2,6 +2,8 @@ package io.matriarch.engine.config.load;
 
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.config.schema.YamlSection;
+import io.matriarch.engine.config.value.GucNumber;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -29,6 +31,20 @@ final class RestoreSection {
                         command.orElse(word),
                         section.text("name"),
                         section.lines("options"),
-                        section.text("restore_command")));
+                        section.text("restore_command"),
+                        time(section, "backup_max_age"),
+                        time(section, "test_interval")));
+    }
+
+    /** Empty for 0. */
+    private static Optional<Duration> time(YamlSection section, String key) {
+        long seconds =
+                GucNumber.integer(section.usually(key), "s")
+                        .filter(it -> it >= 0)
+                        .orElseThrow(
+                                () ->
+                                        section.wrong(
+                                                key, "a number of seconds, or a time such as 7d"));
+        return Optional.of(Duration.ofSeconds(seconds)).filter(time -> !time.isZero());
     }
 }

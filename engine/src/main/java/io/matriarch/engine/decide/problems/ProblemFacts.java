@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.problems;
 
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.ServerDiagnostics;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param surveyed the other members were asked just now, and the situation has their responses
  * @param leaderServer the result of a direct connection to a leader whose daemon did not respond
  * @param unregisteredServers the same for each member of the term that has no member key
+ * @param backups empty unless this member is the leader and has listed them
  */
 public record ProblemFacts(
         Situation situation,
@@ -21,7 +23,8 @@ public record ProblemFacts(
         ServerState leaderServer,
         Map<String, ServerState> unregisteredServers,
         ServerDiagnostics server,
-        Dcs dcs) {
+        Dcs dcs,
+        Optional<BackupState> backups) {
 
     /**
      * What this member knows about failures of the DCS.

@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.problems;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ProblemCode;
+import io.matriarch.engine.port.BackupState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +42,9 @@ public final class ProblemTracker {
         List<Finding> findings = new ArrayList<>();
         findings.addAll(new DcsChecks(s, facts.dcs()).check());
         CrossSiteChecks.check(s).ifPresent(findings::add);
-        RestoreTestChecks.check(s).ifPresent(findings::add);
+        Optional<BackupState> backups = facts.backups().filter(any -> !s.namesOtherLeader());
+        backups.flatMap(it -> new BackupChecks(s, it).check()).ifPresent(findings::add);
+        RestoreTestChecks.check(s, backups).ifPresent(findings::add);
         findings.addAll(new AvailabilityChecks(facts).check());
         findings.addAll(new CommitChecks(facts).check());
         findings.addAll(new DiskChecks(facts).check());

@@ -28,6 +28,10 @@ public final class Problems {
                     ProblemCode.NO_FAILOVER_CANDIDATE,
                     ProblemCode.RAFT_NO_SPARE_VOTER,
                     ProblemCode.RAFT_VOTER_SLOW,
+                    ProblemCode.BACKUP_REPOSITORY_UNREADABLE,
+                    ProblemCode.BACKUP_MISSING,
+                    ProblemCode.BACKUP_TOO_OLD,
+                    ProblemCode.RESTORE_TEST_OVERDUE,
                     ProblemCode.DISK_NEARLY_FULL);
 
     private Problems() {}
@@ -121,8 +125,8 @@ public final class Problems {
     }
 
     /**
-     * What the other members know best: their own problems, and the leader's checks for a failover.
-     * Their view of the rest of the cluster is older than this member's.
+     * What the other members know best: their own problems, and the checks that only the leader
+     * runs. Their view of the rest of the cluster is older than this member's.
      */
     static List<Problem> ofOtherMembers(Situation s) {
         List<Problem> problems = new ArrayList<>();

@@ -17,6 +17,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.port.ArchiveGap;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DcsServers;
 import io.matriarch.engine.port.Fault;
@@ -48,6 +49,7 @@ final class Incident {
     private final Map<String, List<Problem>> reported = new HashMap<>();
     private UnaryOperator<LocalState> local = state -> state;
     private ServerDiagnostics server = ServerDiagnostics.NONE;
+    private Optional<BackupState> backups = Optional.empty();
     private ServerState leaderServer = ServerState.UNKNOWN;
     private ProblemFacts.Dcs dcs =
             new ProblemFacts.Dcs(Optional.empty(), Optional.empty(), DcsDiagnosis.UNKNOWN);
@@ -92,6 +94,11 @@ final class Incident {
 
     Incident reportedBy(String member, Problem... problems) {
         reported.put(member, List.of(problems));
+        return this;
+    }
+
+    Incident backups(BackupState state) {
+        backups = Optional.of(state);
         return this;
     }
 
@@ -282,7 +289,8 @@ final class Incident {
         Situation s = situation();
         Situation then =
                 with(with(s, "now", s.now() - time.toNanos()), "wall", s.wall().minus(time));
-        return new ProblemFacts(then, true, leaderServer, unregisteredServers, server, dcs);
+        return new ProblemFacts(
+                then, true, leaderServer, unregisteredServers, server, dcs, backups);
     }
 
     /** The problems of the cluster when the incident has lasted this long. */

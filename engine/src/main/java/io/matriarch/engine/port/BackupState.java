@@ -1,0 +1,79 @@
+package io.matriarch.engine.port;
+
+import io.matriarch.engine.config.RestoreConfig;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the leader has found in the backup repository.
+ *
+ * @param unchangedFor how long the leader has seen the same {@link Listing#phase}
+ */
+public record BackupState(
+        RestoreConfig config, Instant listedAt, Listing listing, Duration unchangedFor) {
+    /** Whether the cluster has a backup. */
+    public enum Phase {
+        /** The repository is unreadable, or the tool cannot list its backups. */
+        UNKNOWN,
+        NO_BACKUP,
+        FIRST_BACKUP_RUNNING,
+        RESTORABLE
+    }
+
+    /**
+     * When the oldest and the newest of the backups that can restore the cluster's present data
+     * were finished.
+     */
+    public record Window(Instant oldest, Instant newest, String newestLabel) {}
+
+    /**
+     * The result of one listing.
+     *
+     * @param error why a repository is unreadable; there is still a window if another one has
+     *     backups
+     * @param deleted the backups that the tool lists although their files are gone
+     * @param rejected why the newest backup does not count, if none does
+     */
+    public record Listing(
+            Phase phase,
+            Optional<Window> window,
+            Optional<String> error,
+            List<String> deleted,
+            Optional<String> rejected) {
+        public static Listing unknown(Optional<String> error) {
+            return new Listing(Phase.UNKNOWN, Optional.empty(), error, List.of(), Optional.empty());
+        }
+    }
+
+    /**
+     * The age is that at the listing, because a backup may have been finished since. A backup from
+     * far in the future must not hide that backups have stopped.
+     */
+    public boolean isTooOld() {
+        return listing.window
+                .flatMap(
+                        window ->
+                                config.backupMaxAge()
+                                        .filter(
+                                                limit ->
+                                                        Duration.between(window.newest, listedAt)
+                                                                        .abs()
+                                                                        .compareTo(limit)
+                                                                > 0))
+                .isPresent();
+    }
+
+    /** A backup exists, or may exist for all that the tool can tell. */
+    public boolean canBeTested() {
+        return listing.window.isPresent() || config.tool() == RestoreConfig.Tool.COMMAND;
+    }
+
+    /** Whether there is no backup, or none since this cutover of a restore. */
+    public boolean needsFullBackup(Optional<Instant> lastCutover) {
+        return listing.window
+                .map(window -> lastCutover.filter(window.newest::isBefore).isPresent())
+                .orElse(listing.phase == Phase.NO_BACKUP);
+    }
+}

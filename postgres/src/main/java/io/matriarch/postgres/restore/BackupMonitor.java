@@ -1,0 +1,183 @@
+package io.matriarch.postgres.restore;
+
+import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.model.RestoreTestResult;
+import io.matriarch.engine.port.BackupState;
+import io.matriarch.engine.port.BackupState.Listing;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.MemberReport;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ProgramRunner;
+import io.matriarch.postgres.wal.WalDirectory;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lists the backup repository while this member is the leader. No method blocks, and at most one
+ * listing runs at a time. {@link ProgramRunner} ends a tool that hangs. Thread-safe.
+ */
+public final class BackupMonitor implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BackupMonitor.class);
+    private static final Duration INTERVAL = Duration.ofMinutes(5);
+
+    /** Shorter than the grace period of the problems, so that one failure is not reported. */
+    private static final Duration INTERVAL_UNTIL_REPAIR = Duration.ofSeconds(20);
+
+    /** Clients of the REST API must not be able to multiply the load on the repository. */
+    private static final Duration INTERVAL_ON_REQUEST = Duration.ofSeconds(2);
+
+    private static final int VERSIONS_PER_MAJOR = 10_000;
+
+    private final Supplier<Installation> installation;
+    private final Supplier<MemberReport> member;
+    private final Supplier<Optional<RestoreConfig>> config;
+    private final Executor threads;
+    private final Cancellation closed = new Cancellation();
+    private volatile Optional<BackupState> state = Optional.empty();
+    private Optional<Subject> subject = Optional.empty();
+    private BackupCatalog catalog = new BackupCatalog();
+    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+    private long listedAt;
+    private long phaseSince;
+
+    /** What a listing is valid for. */
+    private record Subject(RestoreConfig config, int major, String systemId, int timeline) {}
+
+    public BackupMonitor(
+            Supplier<Installation> installation,
+            Supplier<MemberReport> member,
+            Supplier<Optional<RestoreConfig>> config,
+            Executor threads) {
+        this.installation = installation;
+        this.member = member;
+        this.config = config;
+        this.threads = threads;
+    }
+
+    /** Empty on a standby, without a section {@code restore}, and before the first listing. */
+    public Optional<BackupState> state() {
+        return state;
+    }
+
+    /** Whether the member has a backup tool that can list its backups. */
+    public boolean canList() {
+        return config.get().filter(it -> it.tool() != RestoreConfig.Tool.COMMAND).isPresent();
+    }
+
+    /** Starts a listing if one is due. Call it every few seconds. */
+    public void poll() {
+        listAfter(state.filter(this::isHealthy).isPresent() ? INTERVAL : INTERVAL_UNTIL_REPAIR);
+    }
+
+    /**
+     * Completes when the listing that this call has started ends; immediately if it starts none.
+     */
+    public CompletableFuture<Void> refresh() {
+        return listAfter(INTERVAL_ON_REQUEST);
+    }
+
+    private boolean isHealthy(BackupState backups) {
+        return backups.canBeTested()
+                && !backups.isTooOld()
+                && backups.listing().error().isEmpty()
+                && backups.listing().deleted().isEmpty()
+                && !backups.needsFullBackup(
+                        RestoreTestResult.in(member.get().settings().document()).lastCutover());
+    }
+
+    private synchronized CompletableFuture<Void> listAfter(Duration interval) {
+        Optional<Subject> now = currentSubject();
+        if (!now.equals(subject)) {
+            subject = now;
+            state = Optional.empty();
+            catalog = new BackupCatalog();
+        }
+        if (now.isEmpty()
+                || !running.isDone()
+                || closed.cancelled()
+                || state.isPresent() && System.nanoTime() - listedAt < interval.toNanos()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        BackupCatalog used = catalog;
+        running =
+                CompletableFuture.runAsync(
+                        () -> publish(now.get(), list(now.get(), used)), threads);
+        return running.copy();
+    }
+
+    /** A leader whose PostgreSQL does not respond keeps the subject that it had. */
+    private Optional<Subject> currentSubject() {
+        MemberReport report = member.get();
+        return config.get()
+                .filter(any -> report.holdsLease())
+                .flatMap(
+                        tool ->
+                                report.local()
+                                        .flatMap(local -> subjectOf(tool, local))
+                                        .or(() -> subject));
+    }
+
+    private static Optional<Subject> subjectOf(RestoreConfig tool, LocalState local) {
+        return local.status()
+                .filter(status -> status.timeline() > 0)
+                .flatMap(
+                        status ->
+                                local.systemId()
+                                        .map(
+                                                id ->
+                                                        new Subject(
+                                                                tool,
+                                                                status.serverVersion()
+                                                                        / VERSIONS_PER_MAJOR,
+                                                                id,
+                                                                status.timeline())));
+    }
+
+    private Listing list(Subject cluster, BackupCatalog used) {
+        try {
+            ProgramRunner programs =
+                    ProgramRunner.ofRestore(
+                            installation, "listing for " + installation.get().dataPath(), closed);
+            WalDirectory.Timeline branch =
+                    WalDirectory.timeline(installation.get().dataPath(), cluster.timeline);
+            return used.list(
+                    BackupTool.of(cluster.config, programs),
+                    backup -> backup.objection(cluster.major, cluster.systemId, branch));
+        } catch (IOException | RuntimeException e) {
+            // The output of the tool can be anything. The problem reports this error.
+            log.debug("could not list the backups", e);
+            return Listing.unknown(Optional.of(ErrorText.of(e)));
+        }
+    }
+
+    private synchronized void publish(Subject cluster, Listing listing) {
+        if (subject.equals(Optional.of(cluster)) && !closed.cancelled()) {
+            listedAt = System.nanoTime();
+            if (state.filter(last -> last.listing().phase() == listing.phase()).isEmpty()) {
+                phaseSince = listedAt;
+            }
+            state =
+                    Optional.of(
+                            new BackupState(
+                                    cluster.config,
+                                    Instant.now(),
+                                    listing,
+                                    Duration.ofNanos(listedAt - phaseSince)));
+        }
+    }
+
+    /** Ends the tool if it is running. */
+    @Override
+    public void close() {
+        closed.cancel();
+    }
+}
