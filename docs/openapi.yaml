@@ -1125,6 +1125,23 @@ components:
             election: {$ref: '#/components/schemas/ElectionReport'}
             lease_seconds_left: {type: integer, description: Only on the leader. Seconds until the leader lease expires unless it is renewed.}
             problems: {type: array, description: The problems that this member has found. Absent if there are none., items: {$ref: '#/components/schemas/Problem'}}
+            backups: {$ref: '#/components/schemas/Backups'}
+
+    Backups:
+      type: object
+      description: The leader's last listing of the backup repository. Absent on other members, and without the section restore.
+      required: [state, checked_at, full_backup_due, testable]
+      properties:
+        state: {type: string, enum: [unknown, no_backup, first_backup_running, restorable]}
+        checked_at: {type: string, description: When the repository was listed.}
+        restorable_from: {type: string, description: The earliest target time of a restore. The latest is the end of the WAL archive.}
+        newest_backup: {type: string, description: The name of the newest usable backup.}
+        newest_backup_at: {type: string, description: When that backup was finished.}
+        error: {type: string, description: Why a repository could not be read.}
+        full_backup_due: {type: boolean, description: 'There is no usable backup, or none since the last restore --promote or --rollback.'}
+        testable: {type: boolean, description: A restore test can be run.}
+        test_interval: {type: integer, description: The leader's restore.test_interval in seconds.}
+        tested_at: {type: string, description: When a restore last succeeded.}
 
     ElectionReport:
       description: What the other members need from this one in a leader election.
@@ -1378,6 +1395,7 @@ components:
             bytes_at_risk: {type: integer, description: Bytes of WAL that the successor has not received.}
             within_seconds: {type: number, description: The longest time until a successor takes over.}
             sentence: {type: string}
+        backups: {$ref: '#/components/schemas/Backups'}
         hints: {type: array, items: {type: string}, description: Advice that raises no alert. Only the primary has any.}
         if_store_is_silent: {type: string, description: What would happen during a DCS outage.}
         if_site_is_lost:
@@ -1478,6 +1496,7 @@ components:
             at: {type: string, format: date-time}
             to: {type: string}
         maintenance_run: {$ref: '#/components/schemas/MaintenanceRun'}
+        backups: {$ref: '#/components/schemas/Backups'}
         lease:
           description: Absent if no member holds the leader lease.
           type: object

@@ -58,7 +58,7 @@ groups:
       - alert: Problem
         expr: |
           max by (scope, code, member) (matriarch_problem{severity="warning",
-            code!~"member_down|not_streaming|guardian_not_protecting|maintenance_mode|restart_pending"}) == 1
+            code!~"member_down|not_streaming|guardian_not_protecting|maintenance_mode|restart_pending|backup_.*"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -99,6 +99,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The replay lag of {{ $labels.name }} is {{ $value | humanize1024 }}B.
+      - alert: BackupMissing
+        expr: max by (scope) (matriarch_problem{code="backup_missing"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Cluster {{ $labels.scope }} has no usable backup, or a backup was deleted.
+      - alert: BackupTooOld
+        expr: max by (scope) (matriarch_problem{code="backup_too_old"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The newest backup of cluster {{ $labels.scope }} is older than restore.backup_max_age.
+      - alert: BackupRepositoryUnreadable
+        expr: min by (scope) (matriarch_backup_repository_readable) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The leader of cluster {{ $labels.scope }} cannot read the backup repository.
       - alert: PausedForLong
         expr: min by (scope) (patroni_is_paused) == 1
         for: 2h

@@ -11,15 +11,21 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The manual's script for pgBackRest. Debian 12's pgBackRest knows PostgreSQL 14, but not 17. */
+/**
+ * pgBackRest with and without the manual's script. Debian 12's pgBackRest knows PostgreSQL 14, but
+ * not 17.
+ */
 @Tag("long")
 class UpgradeBackupTest {
     @RegisterExtension final UpgradeLab lab = new UpgradeLab().withMembers(2);
     private final TestCluster cluster = lab.cluster;
 
-    @Test
-    void triesTheBackupToolAndSwitchesItsArchive() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void triesTheBackupToolAndSwitchesItsArchive(boolean withCallback) throws Exception {
         Node leader =
                 lab.start(
                         LabPlan.Store.ETCD3,
@@ -53,23 +59,49 @@ class UpgradeBackupTest {
                                 "switch-archive",
                                 MajorUpgradeTest.runbook("WAL archive and backups").get(0));
         lab.shell(tool + "stanza-create");
-        lab.configure(
-                Map.of(
-                        "callbacks",
-                        Map.of("on_major_upgrade", callback, "on_major_upgrade_check", callback),
-                        "parameters",
-                        Map.of("archive_command", tool + "archive-push %p")));
+        if (withCallback) {
+            lab.configure(
+                    Map.of(
+                            "callbacks",
+                            Map.of(
+                                    "on_major_upgrade",
+                                    callback,
+                                    "on_major_upgrade_check",
+                                    callback)));
+        } else {
+            for (Node node : cluster.nodes()) {
+                node.editConfiguration(
+                        "\nrestapi:",
+                        "\nrestore: {tool: pgbackrest, command: pgbackrest --config="
+                                + lab.directory()
+                                + "/pgbackrest.conf}\nrestapi:");
+            }
+            lab.ctl("reload", "demo", "--force").succeed();
+        }
+        lab.configure(Map.of("parameters", Map.of("archive_command", tool + "archive-push %p")));
         lab.shell(tool + "backup");
 
         assertThat(lab.upgrade("--bin-dir", UpgradeLab.binDir(17), "--check").fail())
-                .contains("callback on_major_upgrade_check failed", "unexpected control version");
-        assertThat(leader.logLines("on_major_upgrade_check: ")).hasSizeGreaterThan(1);
+                .contains(
+                        withCallback
+                                ? "callback on_major_upgrade_check failed"
+                                : "pgbackrest stanza-create failed",
+                        "unexpected control version");
+        assertThat(leader.logLines("on_major_upgrade_check: ").size() > 1).isEqualTo(withCallback);
 
         // Before version 15, pg_upgrade gives the tablespace another OID.
         assertThat(lab.upgrade("--bin-dir", UpgradeLab.binDir(14), "--spare=node2").succeed())
                 .doesNotContain("needs a new base backup");
         lab.upgrade("--finish").succeed();
         lab.verify(14, cluster.nodes());
+        if (!withCallback) {
+            cluster.await(
+                    "the problem",
+                    () ->
+                            leader.request("GET", "/problems", "")
+                                    .body()
+                                    .contains("it is from PostgreSQL 13"));
+        }
         assertThat(lab.shell(tool + "check; " + tool + "--type=full backup; " + tool + "info"))
                 .contains("wal archive min/max (13)", "wal archive min/max (14)");
     }

@@ -12,6 +12,7 @@ import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.Insight;
@@ -57,6 +58,12 @@ final class FakeMember implements MemberControl {
     volatile PoolerControl poolers = PoolerControl.NONE;
 
     volatile List<Problem> problems = List.of();
+    volatile Optional<BackupState> backups = Optional.empty();
+
+    @Override
+    public Optional<BackupState> backups() {
+        return backups;
+    }
 
     @Override
     public List<Problem> problems() {

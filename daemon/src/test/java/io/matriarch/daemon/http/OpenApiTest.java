@@ -63,6 +63,7 @@ class OpenApiTest {
     @Test
     void everyOperationAndFieldMatchesRealResponses() throws IOException {
         api.checks.hints = List.of("WAL archiving is off.");
+        api.member.backups = Optional.of(SampleStates.BACKUPS);
         healthChecks();
         status();
         configuration();
@@ -241,7 +242,13 @@ class OpenApiTest {
             api.put("failover", "{\"member\":\"pg2\",\"scheduled_at\":\"2100-01-01T00:00:00Z\"}");
             api.server.observe(api.seen().member.report());
             api.member.settings =
-                    DynamicConfig.settings(Map.of("synchronous_mode", true)).settings();
+                    DynamicConfig.settings(
+                                    Map.of(
+                                            "synchronous_mode",
+                                            true,
+                                            "restore_test",
+                                            Map.of("last_success", 1)))
+                            .settings();
             expect(200, "GET /overview", null);
         }
         api.close();

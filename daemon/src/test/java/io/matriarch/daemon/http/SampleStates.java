@@ -1,6 +1,7 @@
 package io.matriarch.daemon.http;
 
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.CopyProgress;
@@ -23,6 +24,7 @@ import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
+import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
@@ -56,6 +58,29 @@ final class SampleStates {
                     "proof",
                     "fix",
                     Optional.of("matriarchctl reinit demo pg2"));
+    static final BackupState BACKUPS =
+            new BackupState(
+                    new RestoreConfig(
+                            RestoreConfig.Tool.PGBACKREST,
+                            "pgbackrest",
+                            Optional.empty(),
+                            List.of(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.of(Duration.ofDays(7))),
+                    TIME,
+                    new BackupState.Listing(
+                            BackupState.Phase.RESTORABLE,
+                            Optional.of(
+                                    new BackupState.Window(
+                                            TIME.minusSeconds(7200),
+                                            TIME.minusSeconds(3600),
+                                            "20261123-012600F")),
+                            Optional.of("could not read repo2"),
+                            List.of(),
+                            Optional.empty()),
+                    Optional.of(TIME),
+                    Duration.ZERO);
     private static final long GIGABYTE = 1L << 30;
     private static final long LEADER_POSITION = 4 * GIGABYTE;
 

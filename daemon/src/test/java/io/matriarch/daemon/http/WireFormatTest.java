@@ -49,6 +49,18 @@ class WireFormatTest {
     }
 
     @Test
+    void backups() throws IOException {
+        api.member.backups = Optional.of(SampleStates.BACKUPS);
+        SampleStates.explainLittle(api.member.insight, Optional.empty());
+        for (String path : List.of("/patroni", "/explain")) {
+            assertThat(api.call("GET", path))
+                    .contains(
+                            Files.readString(Path.of("src/test/resources/wire-format/backups.txt"))
+                                    .strip());
+        }
+    }
+
+    @Test
     void cluster() throws IOException {
         api.put("members/pg4", "{\"state\":\"stopped\",\"site\":\"dc2\"}");
         api.put(

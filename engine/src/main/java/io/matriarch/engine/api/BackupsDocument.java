@@ -42,7 +42,7 @@ public record BackupsDocument(
                 window.map(BackupState.Window::newestLabel),
                 window.map(it -> text(it.newest())),
                 backups.listing().error(),
-                backups.needsFullBackup(tests.lastCutover()),
+                backups.needsFullBackup(),
                 backups.canBeTested(),
                 backups.config().testInterval().map(Duration::toSeconds),
                 tests.lastSuccess().map(BackupsDocument::text));

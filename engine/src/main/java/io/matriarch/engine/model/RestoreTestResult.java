@@ -7,18 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The results of the restores so far. They are stored in the config key.
+ * The result of the last restore beside the cluster. It is stored in the config key.
  *
  * @param error why the last test has failed
  * @param failures how many tests have failed since the last success
- * @param lastCutover when a {@code restore --promote} or {@code --rollback} has last ended
  */
 public record RestoreTestResult(
         Optional<Instant> lastSuccess,
         Optional<String> error,
         Optional<Instant> lastFailure,
-        int failures,
-        Optional<Instant> lastCutover) {
+        int failures) {
     /** The field of the config key. */
     public static final String KEY = "restore_test";
 
@@ -30,8 +28,7 @@ public record RestoreTestResult(
                 time(stored.get("last_success")),
                 Optional.ofNullable(stored.get("error")).map(String::valueOf),
                 time(stored.get("last_failure")),
-                stored.get("failures") instanceof Number count ? count.intValue() : 0,
-                time(stored.get("last_cutover")));
+                stored.get("failures") instanceof Number count ? count.intValue() : 0);
     }
 
     private static Optional<Instant> time(Object stored) {
@@ -42,14 +39,8 @@ public record RestoreTestResult(
 
     public RestoreTestResult after(Instant time, Optional<String> failure) {
         return failure.isEmpty()
-                ? new RestoreTestResult(
-                        Optional.of(time), failure, Optional.empty(), 0, lastCutover)
-                : new RestoreTestResult(
-                        lastSuccess, failure, Optional.of(time), failures + 1, lastCutover);
-    }
-
-    public RestoreTestResult afterCutover(Instant time) {
-        return new RestoreTestResult(lastSuccess, error, lastFailure, failures, Optional.of(time));
+                ? new RestoreTestResult(Optional.of(time), failure, Optional.empty(), 0)
+                : new RestoreTestResult(lastSuccess, failure, Optional.of(time), failures + 1);
     }
 
     /**
@@ -85,7 +76,7 @@ public record RestoreTestResult(
                 time ->
                         json.putAll(
                                 Map.of("last_failure", time.toEpochMilli(), "failures", failures)));
-        lastCutover.ifPresent(time -> json.put("last_cutover", time.toEpochMilli()));
+
         return json;
     }
 }

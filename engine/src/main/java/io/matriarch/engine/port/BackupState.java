@@ -9,10 +9,16 @@ import java.util.Optional;
 /**
  * What the leader has found in the backup repository.
  *
+ * @param lastCutover when {@code restore --promote} or {@code --rollback} has last replaced the
+ *     data
  * @param unchangedFor how long the leader has seen the same {@link Listing#phase}
  */
 public record BackupState(
-        RestoreConfig config, Instant listedAt, Listing listing, Duration unchangedFor) {
+        RestoreConfig config,
+        Instant listedAt,
+        Listing listing,
+        Optional<Instant> lastCutover,
+        Duration unchangedFor) {
     /** Whether the cluster has a backup. */
     public enum Phase {
         /** The repository is unreadable, or the tool cannot list its backups. */
@@ -70,8 +76,8 @@ public record BackupState(
         return listing.window.isPresent() || config.tool() == RestoreConfig.Tool.COMMAND;
     }
 
-    /** Whether there is no backup, or none since this cutover of a restore. */
-    public boolean needsFullBackup(Optional<Instant> lastCutover) {
+    /** Whether there is no backup, or none since the last cutover. */
+    public boolean needsFullBackup() {
         return listing.window
                 .map(window -> lastCutover.filter(window.newest::isBefore).isPresent())
                 .orElse(listing.phase == Phase.NO_BACKUP);

@@ -96,11 +96,9 @@ final class RestoreStatus {
 
     private static Directive recordingTest(
             RestoreFacts f, Directive.Write write, Optional<String> error) {
-        return write.recording(results(f).after(f.raw().wall(), error));
-    }
-
-    private static RestoreTestResult results(RestoreFacts f) {
-        return RestoreTestResult.in(f.raw().view().config().orElseThrow());
+        return write.recording(
+                RestoreTestResult.in(f.raw().view().config().orElseThrow())
+                        .after(f.raw().wall(), error));
     }
 
     private static Directive ended(RestoreFacts f, MaintenanceRun run) {
@@ -120,8 +118,7 @@ final class RestoreStatus {
                                             "The cluster runs on the %s data. Take a new backup and test your application. Then run matriarchctl restore with --finish%s."
                                                     .formatted(
                                                             order.incoming().text(),
-                                                            wayBack(order))))
-                            .recording(results(f).afterCutover(f.raw().wall()));
+                                                            wayBack(order))));
             case CANCEL ->
                     Directive.Write.of(
                             idle.withStatus(

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.engine.decide.rules.Situations;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SampleTerms;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,5 +54,73 @@ class RestorePlannerTest {
         assertThat(planner().candidates()).containsExactly("b", "a", "c");
         assertThatThrownBy(() -> planner().recover("id", "c", end, true))
                 .hasMessageContaining("c does not stream");
+    }
+
+    private static final RestoreTarget END = RestoreTarget.of(RestoreTarget.Kind.END, "");
+
+    private static Optional<RestoreState> stateOf(RestoreOrder order) {
+        return Optional.of(RestoreState.following(Optional.empty(), order));
+    }
+
+    private ClusterView running(RestoreOrder order) {
+        return cluster.configured(
+                        MaintenanceRun.KEY, order.begin().applyTo(Map.of()).get(MaintenanceRun.KEY))
+                .now()
+                .cluster();
+    }
+
+    @Test
+    void schedulesATestOnlyOnAStandbyAndLastOnTheSynchronousOne() {
+        cluster.inSite("east", "a", "b")
+                .inSite("west", "c")
+                .publishing("c", Map.of("nofailover", true));
+        assertThat(planner().testCandidates()).containsExactly("c", "b");
+    }
+
+    @Test
+    void schedulesNoTestOnAPrimaryWhoseStandbysAreDown() {
+        cluster.key("a", "a", "id-a", Optional.of(SampleTerms.term(3, "a")))
+                .withoutKey("b")
+                .withoutKey("c");
+        assertThat(
+                        new RestorePlanner(
+                                        cluster.now().cluster(),
+                                        Map.of("a", Optional.empty()),
+                                        List.of())
+                                .testCandidates())
+                .isEmpty();
+    }
+
+    @Test
+    void aTestDoesNotEndTheOperatorsRestore() {
+        RestoreOrder test = planner().test("test", "b", END);
+        RestoreOrder real = planner().recover("real", "c", END, false);
+        Map<String, Optional<RestoreState>> both =
+                Map.of("a", Optional.empty(), "b", stateOf(test), "c", stateOf(real));
+
+        assertThatThrownBy(new RestorePlanner(planner().view(), both, List.of())::endTest)
+                .as("after the DCS has lost the run")
+                .hasMessageContaining("another restore is in use");
+        assertThatThrownBy(new RestorePlanner(running(real), both, List.of())::endTest)
+                .hasMessageContaining("another restore is in use");
+        assertThat(new RestorePlanner(running(test), both, List.of()).endTest().members())
+                .containsExactly("b", "a");
+    }
+
+    @Test
+    void aTestEndsWithoutItsLostMember() {
+        RestoreOrder test = planner().test("test", "c", END);
+        cluster.withoutKey("c");
+        RestoreOrder end =
+                new RestorePlanner(
+                                running(test),
+                                Map.of("a", Optional.empty(), "b", Optional.empty()),
+                                List.of())
+                        .endTest();
+
+        assertThat(end.members()).containsExactly("a", "b");
+        assertThat(RestoreOrder.testIn(end.begin().run().orElseThrow()))
+                .map(RestoreOrder::goal)
+                .contains(RestoreOrder.Goal.REMOVE);
     }
 }

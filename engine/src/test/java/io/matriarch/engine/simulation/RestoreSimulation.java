@@ -123,6 +123,9 @@ final class RestoreSimulation extends ProcedureSimulation {
         world.watch(ledger);
         cluster.fleet().afterSettling(ledger::collectAcknowledgements);
         String host = random.pick(NAMES);
+        if (random.chance(0.3) && !yieldTest()) {
+            return Outcome.NODE_LOST;
+        }
         boolean ended =
                 repeat(
                                 planner ->
@@ -140,6 +143,19 @@ final class RestoreSimulation extends ProcedureSimulation {
             world.violated("B3", "the cluster is not healthy: " + cluster.fleet().describe());
         }
         return serving == DataSet.RESTORED ? Outcome.PROMOTED : Outcome.ROLLED_BACK;
+    }
+
+    /** A restore test is cancelled at any point, and must leave nothing that blocks the restore. */
+    private boolean yieldTest() {
+        command(
+                planner ->
+                        planner.test(
+                                "test",
+                                random.pick(NAMES),
+                                RestoreTarget.of(RestoreTarget.Kind.END, "")),
+                List.of());
+        world.runFor(Duration.ofSeconds(4 + random.pick(List.of(0, 1, 2, 4, 8))));
+        return stored().isEmpty() || repeat(RestorePlanner::endTest, () -> stored().isEmpty());
     }
 
     private boolean serves(DataSet data) {

@@ -1,7 +1,6 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.config.RestoreConfig;
-import io.matriarch.engine.model.RestoreTestResult;
 import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.LocalState;
@@ -14,6 +13,8 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -90,8 +91,7 @@ public final class BackupMonitor implements AutoCloseable {
                 && !backups.isTooOld()
                 && backups.listing().error().isEmpty()
                 && backups.listing().deleted().isEmpty()
-                && !backups.needsFullBackup(
-                        RestoreTestResult.in(member.get().settings().document()).lastCutover());
+                && !backups.needsFullBackup();
     }
 
     private synchronized CompletableFuture<Void> listAfter(Duration interval) {
@@ -108,9 +108,7 @@ public final class BackupMonitor implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         BackupCatalog used = catalog;
-        running =
-                CompletableFuture.runAsync(
-                        () -> publish(now.get(), list(now.get(), used)), threads);
+        running = CompletableFuture.runAsync(() -> list(now.get(), used), threads);
         return running.copy();
     }
 
@@ -142,24 +140,32 @@ public final class BackupMonitor implements AutoCloseable {
                                                                 status.timeline())));
     }
 
-    private Listing list(Subject cluster, BackupCatalog used) {
+    private void list(Subject cluster, BackupCatalog used) {
         try {
             ProgramRunner programs =
                     ProgramRunner.ofRestore(
                             installation, "listing for " + installation.get().dataPath(), closed);
             WalDirectory.Timeline branch =
                     WalDirectory.timeline(installation.get().dataPath(), cluster.timeline);
-            return used.list(
-                    BackupTool.of(cluster.config, programs),
-                    backup -> backup.objection(cluster.major, cluster.systemId, branch));
+            Listing listing =
+                    used.list(
+                            BackupTool.of(cluster.config, programs),
+                            backup -> backup.objection(cluster.major, cluster.systemId, branch));
+            publish(
+                    cluster,
+                    listing,
+                    CutoverMark.in(branch, List.of()).stream()
+                            .map(CutoverMark::at)
+                            .max(Comparator.naturalOrder()));
         } catch (IOException | RuntimeException e) {
             // The output of the tool can be anything. The problem reports this error.
             log.debug("could not list the backups", e);
-            return Listing.unknown(Optional.of(ErrorText.of(e)));
+            publish(cluster, Listing.unknown(Optional.of(ErrorText.of(e))), Optional.empty());
         }
     }
 
-    private synchronized void publish(Subject cluster, Listing listing) {
+    private synchronized void publish(
+            Subject cluster, Listing listing, Optional<Instant> lastCutover) {
         if (subject.equals(Optional.of(cluster)) && !closed.cancelled()) {
             listedAt = System.nanoTime();
             if (state.filter(last -> last.listing().phase() == listing.phase()).isEmpty()) {
@@ -171,6 +177,7 @@ public final class BackupMonitor implements AutoCloseable {
                                     cluster.config,
                                     Instant.now(),
                                     listing,
+                                    lastCutover,
                                     Duration.ofNanos(listedAt - phaseSince)));
         }
     }

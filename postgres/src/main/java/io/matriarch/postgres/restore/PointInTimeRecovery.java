@@ -44,6 +44,10 @@ record PointInTimeRecovery(
             server.kill();
             backups.fetchOrReuse(target);
         }
+        // In a real restore, a backup with one damaged file can still be the best that there is.
+        if (order.isTest()) {
+            new ManifestCheck(directory(), server.programs()).run(server.data());
+        }
     }
 
     /** Returns the text that tells the operator how to reach the server. */

@@ -85,6 +85,13 @@ public record ProgramRunner(
         return execute(words, environment, limit, () -> {}, line -> {});
     }
 
+    /** Like {@link #execute(List, Map, Duration)}, and calls the watch while the program runs. */
+    public Commands.Result execute(
+            List<String> words, Map<String, String> environment, Duration limit, Watch watch)
+            throws IOException {
+        return execute(words, environment, limit, () -> check(watch), line -> {});
+    }
+
     private Commands.Result execute(
             List<String> words,
             Map<String, String> environment,

@@ -123,11 +123,13 @@ final class ServerInventory {
                                 .config()
                                 .recoveryConf()
                                 .containsKey("restore_command");
-        if (usesArchive && UpgradeHook.command(installation.get(), UpgradeHook.EVENT).isEmpty()) {
+        boolean needsCallbacks = usesArchive && StanzaUpgrade.of(installation.get()).isEmpty();
+        if (needsCallbacks
+                && UpgradeHook.command(installation.get(), UpgradeHook.EVENT).isEmpty()) {
             obstacles.add(
-                    "the new cluster starts on timeline 1 and must not share the WAL archive of the old one; set postgresql.callbacks.on_major_upgrade to a script that switches the archive");
+                    "the new cluster starts on timeline 1 and must not share the WAL archive of the old one; set postgresql.callbacks.on_major_upgrade to a script that switches the archive, or set restore.tool to pgbackrest");
         }
-        if (usesArchive
+        if (needsCallbacks
                 && UpgradeHook.command(installation.get(), UpgradeHook.CHECK_EVENT).isEmpty()) {
             notes.add(
                     "the backup tool was not tried with the new version; set postgresql.callbacks.on_major_upgrade_check");

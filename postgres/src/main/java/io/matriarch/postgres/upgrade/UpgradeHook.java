@@ -36,6 +36,10 @@ final class UpgradeHook {
      */
     static void run(Installation installation, Role role, int major, Cancellation cancellation)
             throws IOException {
+        Optional<StanzaUpgrade> stanza = StanzaUpgrade.of(installation);
+        if (stanza.isPresent() && role == Role.PRIMARY) {
+            stanza.get().run(cancellation);
+        }
         run(
                 installation,
                 EVENT,
@@ -51,6 +55,10 @@ final class UpgradeHook {
     /** Lets the operator's script try the backup tool on the stopped scratch cluster. */
     static void tryOut(Installation installation, Role role, UpgradeServer scratch)
             throws IOException {
+        Optional<StanzaUpgrade> stanza = StanzaUpgrade.of(installation);
+        if (stanza.isPresent()) {
+            stanza.get().tryOut(scratch.data());
+        }
         Optional<String> missing =
                 words(installation, EVENT).stream().findFirst().flatMap(Commands::missing);
         if (missing.isPresent()) {

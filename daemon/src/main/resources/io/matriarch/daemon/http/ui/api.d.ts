@@ -11,9 +11,18 @@ interface Overview {
   standby_of?: string;
   scheduled_switchover?: { at: string; to?: string };
   maintenance_run?: MaintenanceRun;
+  backups?: Backups;
   lease?: { holder: string; ttl: number; seconds_left?: number };
   members: Member[];
   changes: RoleChange[];
+}
+
+interface Backups {
+  state: "unknown" | "no_backup" | "first_backup_running" | "restorable";
+  restorable_from?: string;
+  newest_backup_at?: string;
+  error?: string;
+  tested_at?: string;
 }
 
 interface MaintenanceRun {

@@ -1,5 +1,5 @@
 // @ts-check
-// The row of key figures: leader, lease, replication mode and DCS.
+// The row of key figures: leader, lease, replication mode, DCS and backups.
 
 import { bar, element, icon } from "./dom.js";
 import { age, moment } from "./format.js";
@@ -14,7 +14,8 @@ const MODES = { off: "Asynchronous", on: "Synchronous", quorum: "Quorum commit" 
  * @param {number} elapsed seconds since the overview was received
  */
 export function summary(overview, now, elapsed) {
-  return [leader(overview, now), lease(overview, elapsed), replication(overview), dcs(overview, now)];
+  const figures = [leader(overview, now), lease(overview, elapsed), replication(overview), dcs(overview, now)];
+  return overview.backups ? [...figures, backups(overview.backups, now)] : figures;
 }
 
 /**
@@ -85,4 +86,23 @@ function dcs({ dcs_reachable, dcs_seen_at, reported_by }, now) {
   }
   const contact = dcs_seen_at ? `last contact ${age(dcs_seen_at, now)} ago` : "no contact yet";
   return figure("DCS", [icon("critical"), "Unreachable"], contact);
+}
+
+/**
+ * @param {Backups} backups
+ * @param {number} now
+ */
+function backups({ state, restorable_from, newest_backup_at, error, tested_at }, now) {
+  const title = "Point-in-time recovery";
+  const tested = tested_at ? `last restored ${age(tested_at, now)} ago` : "no restore has been tested";
+  if (restorable_from && newest_backup_at) {
+    const span = [`From ${moment(restorable_from, now)}`, element("small", "to the end of the WAL archive")];
+    return figure(title, span, `newest backup ${age(newest_backup_at, now)} ago · ${tested}`);
+  }
+  if (state === "unknown") {
+    return error
+      ? figure(title, [icon("warning"), "Unknown"], "the repository cannot be read")
+      : figure(title, ["Unknown"], `the tool cannot list its backups · ${tested}`);
+  }
+  return figure(title, [icon("warning"), "No backup"], state === "first_backup_running" && "the first one is running");
 }

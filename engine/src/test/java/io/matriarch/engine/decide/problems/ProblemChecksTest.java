@@ -22,6 +22,8 @@ import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.ArchiveGap;
+import io.matriarch.engine.port.BackupState.Listing;
+import io.matriarch.engine.port.BackupState.Phase;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DcsDiagnosis.State;
 import io.matriarch.engine.port.Fault;
@@ -72,6 +74,10 @@ class ProblemChecksTest {
         public String toString() {
             return expected + ": " + evidence;
         }
+    }
+
+    private static Incident withBackups(Listing listing) {
+        return onPrimary().backups(BackupChecksTest.state(listing, 48, 0, 0));
     }
 
     static Stream<Row> leadership() {
@@ -251,6 +257,21 @@ class ProblemChecksTest {
                         "warning restore_test_overdue",
                         "1970",
                         "restore demo --test"),
+                new Row(
+                        withBackups(BackupChecksTest.listing(Phase.UNKNOWN, 0, "no route to host")),
+                        "warning backup_repository_unreadable",
+                        "no route to host",
+                        "restore.command on a"),
+                new Row(
+                        withBackups(BackupChecksTest.listing(Phase.RESTORABLE, 1, null, "B3")),
+                        "warning backup_missing",
+                        "still lists B3",
+                        "pgbackrest --stanza=demo --type=full backup"),
+                new Row(
+                        withBackups(BackupChecksTest.listing(Phase.RESTORABLE, 49, null)),
+                        "warning backup_too_old",
+                        "backup B7 was finished at 2026-02-26T23:00:00Z",
+                        "check the timer"),
                 new Row(
                         onPrimary().where(Situations::paused),
                         "warning maintenance_mode",
