@@ -1,5 +1,6 @@
 package io.matriarch.restore;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
@@ -67,7 +68,7 @@ class BackupFaultsTest {
 
         // A stopped timer, for backups and for tests.
         configure("backup_max_age: 1, test_interval: 1");
-        assertThat(operator.awaitOnly(leader, "backup_too_old", "restore_test_overdue"))
+        assertThat(awaitOnly(leader, "backup_too_old", "restore_test_overdue"))
                 .contains(WINDOW);
         configure("backup_max_age: 1h, test_interval: 1h");
         assertThat(ifDue().succeed()).contains("test has passed");
@@ -80,7 +81,7 @@ class BackupFaultsTest {
                         .formatted(backups));
         configure("test_interval: 1");
         assertThat(ifDue().fail()).contains("base/4/1255");
-        operator.awaitOnly(leader, "restore_test_failed");
+        awaitOnly(leader, "restore_test_failed");
         lab.verifyClean();
         configure("test_interval: 1h");
         lab.backUp(leader);
@@ -89,11 +90,11 @@ class BackupFaultsTest {
 
         lab.members.shell("rm -r " + backups);
         assertThat(ifDue().succeed()).contains("no backup yet");
-        assertThat(operator.awaitOnly(leader, "backup_missing"))
+        assertThat(awaitOnly(leader, "backup_missing"))
                 .contains("Nothing can be restored");
         assertThat(leader.request("GET", "/metrics", "").body())
                 .containsPattern("matriarch_backup_newest_timestamp_seconds\\S+ 0(\\.0+)?\n");
-        lab.backUp(leader);
+takeASlowFirstBackup(leader);
         awaitWindow(leader);
 
         lab.members.shell(cutOff);
@@ -109,22 +110,35 @@ class BackupFaultsTest {
         awaitWindow(leader);
     }
 
-    @Test
+    /** The backup waits for its checkpoint. */
+private void takeASlowFirstBackup(Node leader) throws Exception {
+ String checkpointer = leader.value("select pid from pg_stat_activity where backend_type = 'checkpointer'");
+ lab.members.shell("kill -STOP " + checkpointer);
+ try {
+  lab.on(leader, "(" + (lab.tool() == LabBackupTool.BARMAN ? "barman backup demo --wait" : lab.tool().backup) + ") >slow-backup.log 2>&1 &");
+  cluster.await("the backup", () -> leader.request("GET", "/explain", "").body().contains("first_backup_running"));
+assertThat(awaitOnly(leader)).contains("the first backup is running");
+ } finally {
+  lab.members.shell("kill -CONT " + checkpointer);
+ }
+}
+
+@Test
     void aToolThatHangsIsEndedAndDelaysNoSwitchover() throws Exception {
         Node first = lab.start(LabBackupTool.PGBACKREST, 15, 2);
         Node second = cluster.others(first).get(0);
         useToolThatWaitsFor("info");
         cluster.await("the tool", () -> Files.exists(lab.file("waiting")));
 
-        cluster.switchover(first, second);
-        assertThat(operator.awaitOnly(second)).doesNotContain(WINDOW);
+        lab.members.ctl("switchover", "demo", "--force").succeed();
+        assertThat(awaitOnly(second)).doesNotContain(WINDOW);
         cluster.await(
                 "the deadline",
                 () ->
                         second.request("GET", "/explain", "")
                                 .body()
                                 .contains("did not finish within"));
-        operator.awaitOnly(first, "backup_repository_unreadable");
+        awaitOnly(first, "backup_repository_unreadable");
 
         Files.delete(lab.file("hold"));
         awaitWindow(second);
@@ -192,7 +206,7 @@ class BackupFaultsTest {
         lab.members.restart(standby);
         awaitTool();
         lab.members.awaitSettled();
-        cluster.switchover(leader, standby);
+        lab.members.ctl("switchover", "demo", "--force").succeed();
         Files.delete(lab.file("hold"));
         cluster.await(
                 "the end of the test",
@@ -238,10 +252,15 @@ class BackupFaultsTest {
         return lab.restore("--test", "--if-due");
     }
 
-    private void awaitWindow(Node leader) throws Exception {
+    private String awaitOnly(Node node, String... codes) throws Exception {
+ Stream<String> always = cluster.nodes().size() == 1 ? Stream.of("no_failover_candidate") : Stream.empty();
+ return operator.awaitOnly(node, Stream.concat(always, Stream.of(codes)).toArray(String[]::new));
+}
+
+private void awaitWindow(Node leader) throws Exception {
         cluster.await(
                 "the window",
                 () -> leader.request("GET", "/explain", "").body().contains("restorable_from"));
-        assertThat(operator.awaitOnly(leader)).contains(WINDOW).doesNotContain("Hint");
+        assertThat(awaitOnly(leader)).contains(WINDOW).doesNotContain("Hint");
     }
 }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Cancels a restore test, and discards its data. It leaves any other restore alone. */
-public record RestoreTestDiscard(CtlSession session) implements Procedure {
+/** Cancels the restore test with this ID, and discards its data. Other restores are left alone. */
+record RestoreTestDiscard(CtlSession session, String id) implements Procedure {
     @Override
     public String name() {
         return MaintenanceRun.RESTORE;
@@ -36,7 +36,7 @@ public record RestoreTestDiscard(CtlSession session) implements Procedure {
                         view,
                         new ProcedureApi(session.api(), view, "/restore").progressOfAll(any -> {}),
                         List.of());
-        if (planner.current().isEmpty()) {
+        if (planner.current().filter(order -> order.id().equals(id)).isEmpty()) {
             return new Plan();
         }
         try {

@@ -64,8 +64,7 @@ final class RunStore {
                                 .equals(order.run().map(MaintenanceRun::revision))) {
                             return true;
                         }
-                        throw new CtlError(
-                                "the procedure has moved on since this plan was made; run the command again");
+                        throw new RunConflict();
                     }
                     Map<String, Object> config =
                             hasNoCluster(view)

@@ -1,5 +1,6 @@
 package io.matriarch.cli.restore;
 
+import io.matriarch.cli.maintenance.RunConflict;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.Surroundings;
@@ -50,9 +51,9 @@ public record RestoreTest(Surroundings surroundings, CtlSession session) {
         Verdict verdict;
         try {
             verdict = runner().run(restore, true);
-        } catch (CtlError e) {
+        } catch (RunConflict e) {
             // The write of the order is conditional, so only one of several timers wins.
-            if (scheduled && storedRun().isPresent() && !isOwn(restore)) {
+            if (scheduled) {
                 return skip("another procedure has just begun");
             }
             throw e;
@@ -60,7 +61,7 @@ public record RestoreTest(Surroundings surroundings, CtlSession session) {
         if (!isOwn(restore)) {
             return scheduled ? Verdict.DONE : verdict;
         }
-        return verdict.worse(discard());
+        return verdict.worse(runner().discardRestoreTest(restore.id()));
     }
 
     private boolean isOwn(Restore restore) {
@@ -77,7 +78,10 @@ public record RestoreTest(Surroundings surroundings, CtlSession session) {
     public Verdict runIfDue() throws InterruptedException {
         ClusterPicture picture = session.picture();
         ClusterView view = picture.view();
-        Optional<MaintenanceRun> run = MaintenanceRunCodec.read(view);
+        ProcedureApi api = new ProcedureApi(session.api(), view, "/restore");
+RestorePlanner planner = RestorePlanner.of(view, api.progressOfAll(any -> {}), List.of());
+// Read last, so that a test that has just begun on a member is not taken for a leftover.
+Optional<MaintenanceRun> run = storedRun();
         if (run.filter(
                         it ->
                                 RestoreOrder.testIn(it).isEmpty()
@@ -85,9 +89,7 @@ public record RestoreTest(Surroundings surroundings, CtlSession session) {
                 .isPresent()) {
             return skip("the " + run.get().summary());
         }
-        ProcedureApi api = new ProcedureApi(session.api(), view, "/restore");
-        if (RestorePlanner.of(view, api.progressOfAll(any -> {}), List.of()).hasOnlyTest()
-                && discard() != Verdict.DONE) {
+        if (planner.hasOnlyTest() && runner().discardRestoreTest(planner.current().orElseThrow().id()) != Verdict.DONE) {
             return Verdict.REFUSED;
         }
         if (view.isUnlocked() || picture.settings().pause()) {
@@ -140,9 +142,7 @@ public record RestoreTest(Surroundings surroundings, CtlSession session) {
         return Verdict.DONE;
     }
 
-    private Verdict discard() throws InterruptedException {
-        return runner().run(new RestoreTestDiscard(session), true);
-    }
+    
 
     private MaintenanceRunner runner() {
         return new MaintenanceRunner(surroundings, session);

@@ -5,7 +5,7 @@ import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
 
 /** Ends the command: {@code Error: message} and exit code 1. The message is one sentence. */
-public final class CtlError extends RuntimeException {
+public class CtlError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public CtlError(String message) {

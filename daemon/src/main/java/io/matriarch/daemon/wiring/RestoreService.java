@@ -76,7 +76,7 @@ final class RestoreService extends ProcedureService {
                 yield new StepDocuments.RestoreCheck(source, notes);
             }
             case "backups" -> {
-                backups.refresh()
+                backups.listNow()
                         .completeOnTimeout(null, LISTING_WAIT_SECONDS, TimeUnit.SECONDS)
                         .join();
                 yield new StepDocuments.Backups(

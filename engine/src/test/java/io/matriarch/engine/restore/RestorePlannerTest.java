@@ -63,10 +63,8 @@ class RestorePlannerTest {
     }
 
     private ClusterView running(RestoreOrder order) {
-        return cluster.configured(
-                        MaintenanceRun.KEY, order.begin().applyTo(Map.of()).get(MaintenanceRun.KEY))
-                .now()
-                .cluster();
+        ClusterView v = cluster.now().cluster();
+return new ClusterView(v.initialize(), Optional.of(order.begin().applyTo(Map.of())), v.configVersion(), v.leader(), v.members(), v.failover(), v.failoverVersion(), v.sync(), v.syncVersion(), v.history(), v.status(), v.failsafe(), v.snapshot());
     }
 
     @Test

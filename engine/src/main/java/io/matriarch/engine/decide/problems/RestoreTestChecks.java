@@ -29,7 +29,7 @@ final class RestoreTestChecks {
                                     "the last restore test has failed, so the backups may be unusable")
                             .withEvidence(last.error().get())
                             .withRemedy(
-                                    "fix the cause or take a new backup, and repeat the test",
+                                    "fix the cause or take a new full backup, and repeat the test",
                                     test));
         }
         Optional<Duration> maxAge = s.settings().restoreTestMaxAge();
