@@ -1,6 +1,5 @@
 package io.matriarch.restore;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
@@ -11,6 +10,7 @@ import io.matriarch.upgrade.UpgradeLab;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -68,8 +68,7 @@ class BackupFaultsTest {
 
         // A stopped timer, for backups and for tests.
         configure("backup_max_age: 1, test_interval: 1");
-        assertThat(awaitOnly(leader, "backup_too_old", "restore_test_overdue"))
-                .contains(WINDOW);
+        assertThat(awaitOnly(leader, "backup_too_old", "restore_test_overdue")).contains(WINDOW);
         configure("backup_max_age: 1h, test_interval: 1h");
         assertThat(ifDue().succeed()).contains("test has passed");
         assertThat(ifDue().succeed()).contains("none is due");
@@ -90,11 +89,10 @@ class BackupFaultsTest {
 
         lab.members.shell("rm -r " + backups);
         assertThat(ifDue().succeed()).contains("no backup yet");
-        assertThat(awaitOnly(leader, "backup_missing"))
-                .contains("Nothing can be restored");
+        assertThat(awaitOnly(leader, "backup_missing")).contains("Nothing can be restored");
         assertThat(leader.request("GET", "/metrics", "").body())
                 .containsPattern("matriarch_backup_newest_timestamp_seconds\\S+ 0(\\.0+)?\n");
-takeASlowFirstBackup(leader);
+        takeASlowFirstBackup(leader);
         awaitWindow(leader);
 
         lab.members.shell(cutOff);
@@ -111,19 +109,32 @@ takeASlowFirstBackup(leader);
     }
 
     /** The backup waits for its checkpoint. */
-private void takeASlowFirstBackup(Node leader) throws Exception {
- String checkpointer = leader.value("select pid from pg_stat_activity where backend_type = 'checkpointer'");
- lab.members.shell("kill -STOP " + checkpointer);
- try {
-  lab.on(leader, "(" + (lab.tool() == LabBackupTool.BARMAN ? "barman backup demo --wait" : lab.tool().backup) + ") >slow-backup.log 2>&1 &");
-  cluster.await("the backup", () -> leader.request("GET", "/explain", "").body().contains("first_backup_running"));
-assertThat(awaitOnly(leader)).contains("the first backup is running");
- } finally {
-  lab.members.shell("kill -CONT " + checkpointer);
- }
-}
+    private void takeASlowFirstBackup(Node leader) throws Exception {
+        String checkpointer =
+                leader.value(
+                        "select pid from pg_stat_activity where backend_type = 'checkpointer'");
+        lab.members.shell("kill -STOP " + checkpointer);
+        try {
+            lab.on(
+                    leader,
+                    "("
+                            + (lab.tool() == LabBackupTool.BARMAN
+                                    ? "barman backup demo --wait"
+                                    : lab.tool().backup)
+                            + ") >slow-backup.log 2>&1 &");
+            cluster.await(
+                    "the backup",
+                    () ->
+                            leader.request("GET", "/explain", "")
+                                    .body()
+                                    .contains("first_backup_running"));
+            assertThat(awaitOnly(leader)).contains("the first backup is running");
+        } finally {
+            lab.members.shell("kill -CONT " + checkpointer);
+        }
+    }
 
-@Test
+    @Test
     void aToolThatHangsIsEndedAndDelaysNoSwitchover() throws Exception {
         Node first = lab.start(LabBackupTool.PGBACKREST, 15, 2);
         Node second = cluster.others(first).get(0);
@@ -253,11 +264,13 @@ assertThat(awaitOnly(leader)).contains("the first backup is running");
     }
 
     private String awaitOnly(Node node, String... codes) throws Exception {
- Stream<String> always = cluster.nodes().size() == 1 ? Stream.of("no_failover_candidate") : Stream.empty();
- return operator.awaitOnly(node, Stream.concat(always, Stream.of(codes)).toArray(String[]::new));
-}
+        Stream<String> always =
+                cluster.nodes().size() == 1 ? Stream.of("no_failover_candidate") : Stream.empty();
+        return operator.awaitOnly(
+                node, Stream.concat(always, Stream.of(codes)).toArray(String[]::new));
+    }
 
-private void awaitWindow(Node leader) throws Exception {
+    private void awaitWindow(Node leader) throws Exception {
         cluster.await(
                 "the window",
                 () -> leader.request("GET", "/explain", "").body().contains("restorable_from"));

@@ -1,9 +1,9 @@
 package io.matriarch.restore;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
+import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,12 +17,13 @@ class DroppedTableTest {
     @Test
     void bringsADroppedTableBack() throws Exception {
         Node leader = lab.start(LabBackupTool.PGBACKREST, 15, 1);
-leader.editConfiguration("restore: {", "restore: {test_interval: 7d, ");
-lab.members.ctl("reload", "demo", "--force").succeed();
-assertThat(lab.restore("--test", "--if-due").succeed()).contains("test has passed");
-assertThat(leader.request("GET", "/explain", "").body()).contains("restorable_from", "tested_at");
+        leader.editConfiguration("restore: {", "restore: {test_interval: 7d, ");
+        lab.members.ctl("reload", "demo", "--force").succeed();
+        assertThat(lab.restore("--test", "--if-due").succeed()).contains("test has passed");
+        assertThat(leader.request("GET", "/explain", "").body())
+                .contains("restorable_from", "tested_at");
         Path history = lab.file("pgbackrest/archive/demo/15-1/00000002.history");
-Set<Long> commits = lab.members.commits();
+        Set<Long> commits = lab.members.commits();
         String time = RestoreLab.now(leader);
         leader.execute("drop table orders");
 

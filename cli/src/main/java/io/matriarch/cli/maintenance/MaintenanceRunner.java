@@ -46,16 +46,22 @@ public final class MaintenanceRunner {
      * DCS.
      */
     public void cancelRestoreTest() throws InterruptedException {
-        Optional<RestoreOrder> test = MaintenanceRunCodec.read(read().view()).flatMap(RestoreOrder::testIn);
-if (test.isPresent()) {
+        Optional<RestoreOrder> test =
+                MaintenanceRunCodec.read(read().view()).flatMap(RestoreOrder::testIn);
+        if (test.isPresent()) {
             console.line("A restore test is unfinished, and is cancelled first.");
-            discardRestoreTest(test.get().id()); } }
+            discardRestoreTest(test.get().id());
+        }
+    }
 
-/** Does nothing if that test has gone. Several commands may discard it at the same time. */
-public Verdict discardRestoreTest(String id) throws InterruptedException {
-try { return run(new RestoreTestDiscard(session, id), true); }
-catch (RunConflict e) { return run(new RestoreTestDiscard(session, id), true); }
-}
+    /** Does nothing if that test has gone. Several commands may discard it at the same time. */
+    public Verdict discardRestoreTest(String id) throws InterruptedException {
+        try {
+            return run(new RestoreTestDiscard(session, id), true);
+        } catch (RunConflict e) {
+            return run(new RestoreTestDiscard(session, id), true);
+        }
+    }
 
     /**
      * Starts or resumes the procedure.

@@ -6,5 +6,7 @@ import io.matriarch.cli.terminal.CtlError;
 public final class RunConflict extends CtlError {
     private static final long serialVersionUID = 1L;
 
-    RunConflict() { super("the procedure has moved on since this plan was made; run the command again"); }
+    RunConflict() {
+        super("the procedure has moved on since this plan was made; run the command again");
+    }
 }

@@ -1,12 +1,11 @@
 package io.matriarch.cli.restore;
 
-import io.matriarch.cli.maintenance.RunConflict;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.maintenance.MaintenanceRunner;
 import io.matriarch.cli.maintenance.ProcedureApi;
-import io.matriarch.cli.maintenance.RestoreTestDiscard;
+import io.matriarch.cli.maintenance.RunConflict;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
@@ -79,9 +78,9 @@ public record RestoreTest(Surroundings surroundings, CtlSession session) {
         ClusterPicture picture = session.picture();
         ClusterView view = picture.view();
         ProcedureApi api = new ProcedureApi(session.api(), view, "/restore");
-RestorePlanner planner = RestorePlanner.of(view, api.progressOfAll(any -> {}), List.of());
-// Read last, so that a test that has just begun on a member is not taken for a leftover.
-Optional<MaintenanceRun> run = storedRun();
+        RestorePlanner planner = RestorePlanner.of(view, api.progressOfAll(any -> {}), List.of());
+        // Read last, so that a test that has just begun on a member is not taken for a leftover.
+        Optional<MaintenanceRun> run = storedRun();
         if (run.filter(
                         it ->
                                 RestoreOrder.testIn(it).isEmpty()
@@ -89,7 +88,9 @@ Optional<MaintenanceRun> run = storedRun();
                 .isPresent()) {
             return skip("the " + run.get().summary());
         }
-        if (planner.hasOnlyTest() && runner().discardRestoreTest(planner.current().orElseThrow().id()) != Verdict.DONE) {
+        if (planner.hasOnlyTest()
+                && runner().discardRestoreTest(planner.current().orElseThrow().id())
+                        != Verdict.DONE) {
             return Verdict.REFUSED;
         }
         if (view.isUnlocked() || picture.settings().pause()) {
@@ -141,8 +142,6 @@ Optional<MaintenanceRun> run = storedRun();
         surroundings.console().line("No restore test was run: " + reason + ".");
         return Verdict.DONE;
     }
-
-    
 
     private MaintenanceRunner runner() {
         return new MaintenanceRunner(surroundings, session);

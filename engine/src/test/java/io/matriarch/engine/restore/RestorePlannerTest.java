@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SampleTerms;
 import java.util.List;
@@ -64,7 +63,20 @@ class RestorePlannerTest {
 
     private ClusterView running(RestoreOrder order) {
         ClusterView v = cluster.now().cluster();
-return new ClusterView(v.initialize(), Optional.of(order.begin().applyTo(Map.of())), v.configVersion(), v.leader(), v.members(), v.failover(), v.failoverVersion(), v.sync(), v.syncVersion(), v.history(), v.status(), v.failsafe(), v.snapshot());
+        return new ClusterView(
+                v.initialize(),
+                Optional.of(order.begin().applyTo(Map.of())),
+                v.configVersion(),
+                v.leader(),
+                v.members(),
+                v.failover(),
+                v.failoverVersion(),
+                v.sync(),
+                v.syncVersion(),
+                v.history(),
+                v.status(),
+                v.failsafe(),
+                v.snapshot());
     }
 
     @Test

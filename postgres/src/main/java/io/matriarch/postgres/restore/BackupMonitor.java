@@ -87,11 +87,16 @@ public final class BackupMonitor implements AutoCloseable {
     }
 
     /** Completes when a listing has ended that began after this call. For authenticated clients. */
-public synchronized CompletableFuture<Void> listNow() { return running.thenCompose(previous -> startOrJoin()); }
+    public synchronized CompletableFuture<Void> listNow() {
+        return running.thenCompose(previous -> startOrJoin());
+    }
 
-private synchronized CompletableFuture<Void> startOrJoin() { listAfter(Duration.ZERO); return running; }
+    private synchronized CompletableFuture<Void> startOrJoin() {
+        listAfter(Duration.ZERO);
+        return running;
+    }
 
-private boolean isHealthy(BackupState backups) {
+    private boolean isHealthy(BackupState backups) {
         return backups.canBeTested()
                 && !backups.isTooOld()
                 && backups.listing().error().isEmpty()
