@@ -132,6 +132,7 @@ final class GenerateClusterCommand extends CtlCommand {
             description = "The user as whom apply logs in to the hosts (default: that of ssh).")
     private Optional<String> sshUser = Optional.empty();
 
+    @Mixin private BackupOptions backup;
     @Mixin private CertificateValidity validity;
 
     @Override
@@ -201,6 +202,7 @@ final class GenerateClusterCommand extends CtlCommand {
                     new Databases(
                             databases.stream().map(Databases.Database::parse).toList(), Set.of()));
         }
+        backup.section().ifPresent(sections::add);
         return sections;
     }
 

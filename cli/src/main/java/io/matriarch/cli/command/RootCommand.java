@@ -32,6 +32,7 @@ public final class RootCommand implements Callable<Integer> {
     private static final List<Class<? extends CtlCommand>> COMMANDS =
             List.of(
                     ApplyCommand.class,
+                    BackupIfDueCommand.class,
                     CheckCommand.class,
                     DemoteClusterCommand.class,
                     DsnCommand.class,

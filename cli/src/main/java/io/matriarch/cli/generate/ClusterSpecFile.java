@@ -27,7 +27,14 @@ final class ClusterSpecFile {
 
     /** Reads each optional section from the top level of the file, by its key. */
     private static final Map<String, Function<Fields, Section>> SECTIONS =
-            new TreeMap<>(Map.of("databases", Databases::read, "ssh", SshOptions::read));
+            new TreeMap<>(
+                    Map.of(
+                            "backup",
+                            BackupSection::read,
+                            "databases",
+                            Databases::read,
+                            "ssh",
+                            SshOptions::read));
 
     private final Places places;
     private final List<Problem> problems = new ArrayList<>();

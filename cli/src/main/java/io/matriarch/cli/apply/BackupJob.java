@@ -1,0 +1,101 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.RoutedMember;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.api.BackupsDocument;
+import io.matriarch.engine.api.StatusDocument;
+import io.matriarch.engine.client.MemberApi;
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the backup timer runs. It keeps no state, so any host can continue the schedule.
+ *
+ * @param config of pgBackRest
+ */
+public record BackupJob(
+        Surroundings surroundings, CtlSession session, List<RoutedMember> members, Path config) {
+    public Verdict runIfDue(int hour) throws InterruptedException {
+        try {
+            RepositoryListing listing =
+                    RepositoryListing.parse(
+                            query("info", "--output=json"),
+                            query("repo-ls", "backup/" + session.cluster()));
+            if (listing.error().isPresent()) {
+                throw new CtlError("Could not read the repository: " + listing.error().get());
+            }
+            Optional<String> type =
+                    listing.due(ZonedDateTime.now(surroundings.clock()), hour, outdatedBackups());
+            if (type.isEmpty()) {
+                surroundings.console().line("No backup is due.");
+                return Verdict.DONE;
+            }
+            int code = pgBackRest("backup", "--type=" + type.get()).inheritIO().start().waitFor();
+            return code == 0 ? Verdict.DONE : Verdict.REFUSED;
+        } catch (IOException e) {
+            throw new CtlError("Could not run pgbackrest: " + ErrorText.of(e), e);
+        }
+    }
+
+    /** Only the cluster knows that a restore was promoted after its newest backup. */
+    private Set<String> outdatedBackups() {
+        return AtOnce.ask(members, this::backups).stream()
+                .flatMap(Optional::stream)
+                .filter(BackupsDocument::fullBackupDue)
+                .flatMap(it -> it.newestBackup().stream())
+                .collect(Collectors.toSet());
+    }
+
+    private Optional<BackupsDocument> backups(RoutedMember member) {
+        String url = (member.tls() ? "https://" : "http://") + member.rest();
+        try {
+            return session.api()
+                    .get(url, "/patroni", MemberApi.SHORT)
+                    .as(StatusDocument.class)
+                    .flatMap(StatusDocument::matriarch)
+                    .flatMap(it -> it.backups());
+        } catch (NoResponseException e) {
+            surroundings
+                    .console()
+                    .errorLine("Warning: %s does not respond: %s".formatted(url, e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private String query(String command, String argument) throws IOException, InterruptedException {
+        Process process =
+                pgBackRest(command, argument, "--log-level-console=off", "--log-level-stderr=warn")
+                        .redirectError(Redirect.INHERIT)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(command + " has exited with code " + process.exitValue());
+        }
+        return output;
+    }
+
+    private ProcessBuilder pgBackRest(String... arguments) {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "pgbackrest",
+                                "--config=" + config,
+                                "--stanza=" + session.cluster()));
+        words.addAll(List.of(arguments));
+        return new ProcessBuilder(words);
+    }
+}

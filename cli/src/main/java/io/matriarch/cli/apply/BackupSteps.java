@@ -1,0 +1,217 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.generate.ClusterNode;
+import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.Repository;
+import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.cli.restore.RestoreTest;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.model.ClusterView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** The steps of the section {@code backup}. */
+final class BackupSteps {
+    /** No limit suits every database. This one only ends a forgotten command. */
+    private static final Duration BACKUP_TIMEOUT = Duration.ofDays(7);
+
+    private BackupSteps() {}
+
+    private static String names(List<BackupHost> hosts) {
+        return hosts.stream().map(BackupHost::name).collect(Collectors.joining(", "));
+    }
+
+    private static void call(
+            StepRunner runner, List<BackupHost> hosts, String function, String... arguments) {
+        ClusterSpec cluster = runner.facts().files().cluster();
+        AtOnce.ask(
+                hosts,
+                it -> BackupHost.call(runner.ssh(), cluster, it.address(), function, arguments));
+    }
+
+    /** Calls a function on the host that takes backups: the repository host or the primary. */
+    private static Map<String, String> callBackupHost(
+            StepRunner runner, Repository repository, String function) throws InterruptedException {
+        ClusterSpec cluster = runner.facts().files().cluster();
+        ClusterView view = runner.view();
+        Optional<String> leader =
+                cluster.members().stream()
+                        .filter(it -> view.isLeader(it.name()))
+                        .map(ClusterNode::host)
+                        .findFirst();
+        String address =
+                repository
+                        .host()
+                        .or(() -> leader)
+                        .orElseThrow(() -> new StepFailure("the cluster has no leader"));
+        return BackupHost.call(
+                runner.ssh().withTimeout(BACKUP_TIMEOUT), cluster, address, function);
+    }
+
+    record CheckSharing(Repository repository, List<BackupHost> members) implements Step {
+        @Override
+        public String title() {
+            return "check that %s share %s".formatted(names(members), repository);
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            String file = repository.directory().orElseThrow() + "/.matriarch-" + UUID.randomUUID();
+            call(runner, members.subList(0, 1), "create_probe", file);
+            try {
+                call(runner, members, "find_probe", file, members.get(0).name());
+            } finally {
+                call(runner, members.subList(0, 1), "delete_probe", file);
+            }
+        }
+    }
+
+    record Install(List<BackupHost> hosts) implements Step {
+        @Override
+        public String title() {
+            return "install pgBackRest's configuration and units on " + names(hosts);
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            AtOnce.ask(hosts, host -> install(runner, host));
+        }
+
+        private static Map<String, String> install(StepRunner runner, BackupHost host) {
+            Repository repository = host.wanted().orElseThrow().section().repository();
+            List<String> arguments = new ArrayList<>();
+            arguments.add(host.isMember() ? "" : repository.directory().orElseThrow());
+            host.files().forEach((path, text) -> arguments.addAll(List.of(path, text)));
+            return BackupHost.call(
+                    runner.ssh(),
+                    runner.facts().files().cluster(),
+                    host.address(),
+                    "install",
+                    arguments.toArray(String[]::new));
+        }
+    }
+
+    record Remove(List<BackupHost> hosts) implements Step {
+        @Override
+        public String title() {
+            return "remove pgBackRest's configuration and units from %s; no backup is deleted"
+                    .formatted(names(hosts));
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            call(runner, hosts, "install", "");
+        }
+    }
+
+    record CheckAccess(List<BackupHost> members) implements Step {
+        @Override
+        public String title() {
+            return "check that the repository host accepts " + names(members);
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            call(runner, members, "check_access");
+        }
+    }
+
+    record CreateStanza(Repository repository, BackupHost member) implements Step {
+        @Override
+        public String title() {
+            return "create the stanza in " + repository;
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            call(runner, List.of(member), "create_stanza");
+        }
+    }
+
+    record CheckArchiving(Repository repository) implements Step {
+        @Override
+        public String title() {
+            return "check that the primary archives its WAL";
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            callBackupHost(runner, repository, "check_archiving");
+        }
+    }
+
+    record TakeBackup(Repository repository) implements Step {
+        @Override
+        public String title() {
+            return "take a backup, unless there is a current one";
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            RepositoryListing listing =
+                    new BackupHost(
+                                    "",
+                                    "",
+                                    Optional.empty(),
+                                    callBackupHost(runner, repository, "take"))
+                            .listing();
+            String reason = listing.error().orElse("the primary may have changed");
+            runner.report(
+                    "the newest backup is "
+                            + listing.newest()
+                                    .orElseThrow(
+                                            () -> new StepFailure("found no backup: " + reason))
+                                    .label());
+        }
+    }
+
+    record StartTimers(List<BackupHost> hosts) implements Step {
+        @Override
+        public String title() {
+            return "start the backup timers on " + names(hosts);
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            call(runner, hosts, "start_timers");
+        }
+    }
+
+    record TestRestore() implements Step {
+        @Override
+        public String title() {
+            return "test a restore beside the running cluster, and discard it";
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            if (new RestoreTest(runner.surroundings(), runner.client().session).run()
+                    != Verdict.DONE) {
+                throw new StepFailure("the restore test has not passed");
+            }
+        }
+    }
+
+    record AwaitDaemons() implements Step {
+        @Override
+        public String title() {
+            return "wait until all members are ready for a restore";
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.await(
+                    view ->
+                            runner.facts().files().cluster().members().stream()
+                                    .filter(member -> !view.members().containsKey(member.name()))
+                                    .map(member -> member.name() + " is not in the DCS")
+                                    .findFirst());
+        }
+    }
+}

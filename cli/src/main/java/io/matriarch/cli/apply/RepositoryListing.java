@@ -1,0 +1,125 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.codec.Json;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a pgBackRest repository has for one stanza, and what follows from that. Pure.
+ *
+ * @param error why the repository could not be read; nothing else is known then
+ * @param systemId of the database that the stanza is for; empty if there is no stanza
+ * @param backups the oldest first
+ */
+record RepositoryListing(Optional<String> error, Optional<String> systemId, List<Backup> backups) {
+    /** The status codes of {@code info} for a repository that could be read. */
+    private static final int LAST_READABLE_STATUS = 5;
+
+    private static final Pattern S3_MESSAGE = Pattern.compile("<Message>([^<]*)");
+
+    /**
+     * @param usable it is of the present database, and neither it nor its full backup was deleted
+     */
+    record Backup(String label, boolean full, Instant end, boolean usable) {}
+
+    /** Keeps only the cause, because the rest can be a whole HTTP request. */
+    static RepositoryListing unreadable(String message) {
+        Matcher s3 = S3_MESSAGE.matcher(message);
+        String reason =
+                message.strip().lines().findFirst().orElse("no reason was given")
+                        + (s3.find() ? " " + s3.group(1) : "")
+                        + (message.contains("CryptoError") ? " check encryption_key" : "");
+        return new RepositoryListing(Optional.of(reason), Optional.empty(), List.of());
+    }
+
+    /**
+     * @param info the JSON of {@code info}, which still lists a backup that was deleted by hand
+     * @param directories the output of {@code repo-ls backup/STANZA}
+     */
+    static RepositoryListing parse(String info, String directories) {
+        Fields stanza = new Fields(Json.objects(info).get(0));
+        Fields status = stanza.children("repo").get(0).child("status");
+        if (status.integer("code") > LAST_READABLE_STATUS) {
+            return unreadable(status.required("message"));
+        }
+        Optional<Fields> database =
+                stanza.children("db").stream()
+                        .filter(RepositoryListing::isInFirstRepository)
+                        .max(Comparator.comparing(it -> it.integer("id")));
+        int id = database.map(it -> it.integer("id")).orElse(0);
+        List<String> present = directories.lines().toList();
+        return new RepositoryListing(
+                Optional.empty(),
+                database.map(it -> it.required("system-id")),
+                stanza.children("backup").stream()
+                        .filter(it -> isInFirstRepository(it.child("database")))
+                        .map(it -> backup(it, id, present))
+                        .toList());
+    }
+
+    private static boolean isInFirstRepository(Fields database) {
+        return database.integer("repo-key") == 1;
+    }
+
+    private static Backup backup(Fields backup, int database, List<String> present) {
+        String label = backup.required("label");
+        return new Backup(
+                label,
+                backup.required("type").equals("full"),
+                Instant.ofEpochSecond(backup.child("timestamp").number("stop").orElseThrow()),
+                backup.child("database").integer("id") == database
+                        && present.contains(label)
+                        && present.containsAll(backup.texts("reference")));
+    }
+
+    Optional<Backup> newest() {
+        return backups.stream().filter(Backup::usable).reduce((older, newer) -> newer);
+    }
+
+    /**
+     * The type of the backup that is due. There is one each day, and a full one each week.
+     *
+     * @param hour of the daily backup
+     * @param outdated labels of backups that need a full one after them, if they are the newest
+     */
+    Optional<String> due(ZonedDateTime now, int hour, Set<String> outdated) {
+        ZonedDateTime today = now.toLocalDate().atTime(hour, 0).atZone(now.getZone());
+        ZonedDateTime planned = today.isAfter(now) ? today.minusDays(1) : today;
+        // A wrong clock must not stop the backups until its time has come.
+        Instant limit = now.plusHours(1).toInstant();
+        List<Backup> recent =
+                backups.stream()
+                        .filter(it -> it.usable() && it.end().isBefore(limit))
+                        .filter(it -> !it.end().isBefore(planned.minusDays(6).toInstant()))
+                        .toList();
+        if (recent.stream().noneMatch(Backup::full)
+                || outdated.contains(newest().orElseThrow().label())) {
+            return Optional.of("full");
+        }
+        return Optional.of("diff")
+                .filter(
+                        any ->
+                                recent.stream()
+                                        .allMatch(it -> it.end().isBefore(planned.toInstant())));
+    }
+
+    /** The labels that the next backup deletes: all before the last full one that is old enough. */
+    List<String> expiring(Instant now, int keepDays) {
+        Instant limit = now.minus(Duration.ofDays(keepDays));
+        int kept =
+                backups.stream()
+                        .filter(it -> it.full() && it.end().isBefore(limit))
+                        .mapToInt(backups::indexOf)
+                        .max()
+                        .orElse(0);
+        return backups.subList(0, kept).stream().map(Backup::label).toList();
+    }
+}

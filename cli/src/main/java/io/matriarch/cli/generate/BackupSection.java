@@ -1,0 +1,154 @@
+package io.matriarch.cli.generate;
+
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.value.Places;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The section {@code backup} of {@code cluster.yml}.
+ *
+ * @param document the section as the operator has written it
+ * @param hour of the daily backup, in the time zone of the host that takes it
+ * @param testDays between two restore tests; 0 for none
+ * @param options of pgBackRest, for all hosts
+ */
+public record BackupSection(
+        Map<String, Object> document,
+        Repository repository,
+        int keepDays,
+        int hour,
+        int testDays,
+        Map<String, String> options)
+        implements Section {
+    static final String KEY = "backup";
+
+    /** pgBackRest's configuration file in {@link #directory}. */
+    public static final String CONFIG = "pgbackrest.conf";
+
+    private static final int DEFAULT_KEEP_DAYS = 14;
+    private static final int LONGEST_DAYS = 36500;
+
+    /** Backups are daily, so one can fail or take long before this is a problem. */
+    private static final Duration MAX_AGE = Duration.ofDays(2);
+
+    private static final Pattern MANAGED_OPTION =
+            Pattern.compile(
+                    "repo1-(path|type|host.*|cipher-.*|retention-full.*)|pg\\d+-.*|tls-server-.*|stanza|config.*");
+
+    static BackupSection read(Fields file) {
+        Map<String, Object> values = Json.keyed(file.required(KEY, Map.class));
+        Fields fields =
+                file.nested(KEY, KEY, values)
+                        .allowing(
+                                "host port path s3 allow_local_disk encryption_key keep_days hour test_days options");
+        Map<String, String> options = options(fields);
+        return new BackupSection(
+                Map.of(KEY, values),
+                Repository.read(fields, options),
+                number(fields, "keep_days", 1, LONGEST_DAYS).orElse(DEFAULT_KEEP_DAYS),
+                number(fields, "hour", 0, 23).orElse(2),
+                number(fields, "test_days", 0, LONGEST_DAYS).orElse(7),
+                options);
+    }
+
+    /** Parses {@code HOST}, {@code HOST:/PATH} or {@code /PATH}. */
+    public static BackupSection of(String target) {
+        Map<String, Object> values = new HashMap<>(Map.of("keep_days", DEFAULT_KEEP_DAYS));
+        String[] parts = target.split("(^|:)(?=/)", 2);
+        values.put(target.startsWith("/") ? "path" : "host", parts[0]);
+        if (parts.length > 1) {
+            values.put("path", parts[1]);
+        }
+        Places places = new Places(Map.of(), "--backup");
+        return read(new Fields(places, new ArrayList<>(), "", "", Map.of(KEY, values)));
+    }
+
+    static Optional<Integer> number(Fields fields, String key, int least, int most) {
+        Optional<Integer> number = fields.optional(key, Integer.class);
+        if (number.filter(it -> it < least || it > most).isPresent()) {
+            throw fields.error(key, "must be from %d to %d".formatted(least, most));
+        }
+        return number;
+    }
+
+    private static Map<String, String> options(Fields backup) {
+        Map<String, Object> values =
+                Json.keyed(backup.optional("options", Map.class).orElse(Map.of()));
+        Fields fields = backup.nested("options", "backup.options", values);
+        Map<String, String> options = new TreeMap<>();
+        values.forEach(
+                (name, value) -> {
+                    if (!name.matches("[a-z0-9-]+") || MANAGED_OPTION.matcher(name).matches()) {
+                        throw fields.error(name, "is set by apply, or is no option of pgBackRest");
+                    }
+                    options.put(
+                            name,
+                            value instanceof Boolean on
+                                    ? on ? "y" : "n"
+                                    : value instanceof Number
+                                            ? value.toString()
+                                            : Repository.line(fields, name));
+                });
+        return options;
+    }
+
+    /** Where a host has the backup files. One repository host can serve several clusters. */
+    public static Path directory(ClusterSpec cluster) {
+        return cluster.configDir().resolve("backup-" + cluster.name());
+    }
+
+    /** The program with the generated configuration. It then reads no other file. */
+    public static String command(ClusterSpec cluster) {
+        return "pgbackrest --config=" + directory(cluster).resolve(CONFIG);
+    }
+
+    @Override
+    public void check(ClusterSpec cluster) {
+        for (ClusterNode member : cluster.members()) {
+            if (repository.host().equals(Optional.of(member.host()))) {
+                throw new CtlError(
+                        "The backup host %s is the member %s, so one failure would lose the database and its backups; name another host or a witness"
+                                .formatted(member.host(), member.name()));
+            }
+        }
+    }
+
+    @Override
+    public Map<String, Object> settings(ClusterSpec cluster, ClusterNode member) {
+        String tool = command(cluster) + " --stanza=" + cluster.name();
+        return Map.of(
+                "restore",
+                Map.of(
+                        "tool", "pgbackrest",
+                        "command", command(cluster),
+                        "backup_max_age", MAX_AGE.toSeconds(),
+                        "test_interval", Duration.ofDays(testDays).toSeconds()),
+                "postgresql",
+                Map.of(
+                        "parameters",
+                        Map.of(
+                                "archive_mode", "on",
+                                "archive_timeout", "60s",
+                                "archive_command", tool + " archive-push %p"),
+                        // A promotion waits for this command, which by default retries for 60 s.
+                        "recovery_conf",
+                        Map.of("restore_command", tool + " --io-timeout=2 archive-get %f %p")));
+    }
+
+    @Override
+    public Map<String, String> files(Inputs inputs) throws GeneralSecurityException, IOException {
+        return repository.host().isPresent()
+                ? BackupCertificates.render(inputs, repository.host().get())
+                : Map.of();
+    }
+}

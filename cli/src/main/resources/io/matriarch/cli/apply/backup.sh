@@ -1,0 +1,185 @@
+#!/bin/sh
+# The functions for the section "backup" of cluster.yml. They are read after host.sh, which sets $target and $work.
+# shellcheck disable=SC2154
+
+# backup CLUSTER FUNCTION ARGUMENT...
+backup() {
+    stanza=$1 function=$2
+    directory=$target/backup-$stanza
+    tool_config=$directory/pgbackrest.conf
+    checksums=$directory/.sha256
+    units=matriarch-$stanza
+    server=$units-pgbackrest.service
+    shift 2
+    "backup_$function" "$@"
+}
+
+as_postgres() {
+    runuser -u postgres -- "$@"
+}
+
+tool() {
+    as_postgres pgbackrest --config="$tool_config" --stanza="$stanza" --log-level-console=off --log-level-stderr=warn "$@"
+}
+
+# The generated files that exist.
+backup_files() {
+    for file in "$directory"/pgbackrest.conf "$directory"/matriarchctl.yml "$directory"/cluster-ca.crt "$directory"/tls-ca.crt \
+        "$directory"/tls.pem "/etc/systemd/system/$units"-backup.timer "/etc/systemd/system/$units"-backup.service \
+        "/etc/systemd/system/$units"-restore-test.timer "/etc/systemd/system/$units"-restore-test.service "/etc/systemd/system/$server"; do
+        [ ! -f "$file" ] || echo "$file"
+    done
+}
+
+is_on() {
+    systemctl --quiet is-active "$1" && systemctl --quiet is-enabled "$1"
+}
+
+# backup_facts [TLS_PORT CONFIG REPOSITORY_DIRECTORY BIN_DIR DATA_DIR CONFIG_DIR]; each is empty where it does not apply
+backup_facts() {
+    backup_files | xargs -r sha256sum | fact checksums
+    [ ! -e "$checksums" ] || fact installed_checksums <"$checksums"
+    [ ! -e "$tool_config" ] || sed -n 's/^# Repository: //p' "$tool_config" | fact repository
+    [ ! -e "$tool_config" ] || sed -n 's/^repo1-host=//p' "$tool_config" | fact repository_host
+    [ ! -e "$directory/cluster-ca.crt" ] || fact cluster_ca <"$directory/cluster-ca.crt"
+    [ $# -gt 0 ] || return 0
+    for package in matriarch pgbackrest; do
+        if ! command -v $package >/dev/null; then
+            echo "the package $package is not installed" | fact error
+            return
+        fi
+    done
+    pgbackrest version | fact version
+    grep -rlsE '^[^#]*pgbackrest ' /etc/crontab /etc/cron.d /var/spool/cron | fact cron
+    for timer in $(backup_files | grep '\.timer$'); do
+        ! is_on "${timer##*/}" || echo "$timer" | fact timers
+    done
+    [ -z "$1" ] || server_facts "$1"
+    [ -z "$5" ] || archive_facts "${4:+$4/}postgres" "$5" "${6:-$5}"
+    [ -z "$3" ] || directory_facts "$3" "$5"
+    if [ -n "$2" ]; then
+        tool_config=$work/pgbackrest.conf
+        printf %s "$2" >"$tool_config"
+        chgrp postgres "$work" "$tool_config"
+        chmod g+rX "$work" "$tool_config"
+        list_repository
+    fi
+}
+
+server_facts() {
+    pid=$(systemctl show --property MainPID --value "$server")
+    # A server of another version than its clients rejects them.
+    if ! is_on "$server" || readlink "/proc/$pid/exe" | grep -q ' (deleted)$'; then
+        echo yes | fact server_due
+    fi
+    if ! grep -qsx "tls-server-port=$1" "$tool_config" && grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$1") [0:]+ 0A " /proc/net/tcp /proc/net/tcp6; then
+        echo "port $1 is in use; set another port in the section \"backup\"" | fact error
+    fi
+}
+
+# archive_facts POSTGRES DATA_DIR CONFIG_DIR
+archive_facts() {
+    [ -e "$2/global/pg_control" ] || return 0
+    if grep -qsE '^ *archive_(command|mode)' "$2/postgresql.auto.conf"; then
+        echo "archive_command or archive_mode was set with ALTER SYSTEM, which overrides the section \"backup\"; reset it" | fact error
+    fi
+    # PostgreSQL before version 15 has no such parameter.
+    if [ -n "$(as_postgres "$1" -D "$3" -C archive_library 2>/dev/null)" ]; then
+        echo "archive_library is set, which conflicts with the section \"backup\"; remove one of them" | fact error
+    fi
+    [ -z "$(as_postgres "$1" -D "$3" -C archive_command 2>/dev/null)" ] || echo yes | fact archive_command
+}
+
+# directory_facts DIRECTORY DATA_DIR; only a repository host creates a missing directory
+directory_facts() {
+    if [ ! -e "$1" ] && [ -z "$2" ]; then
+        return
+    elif ! as_postgres test -d "$1" -a -w "$1"; then
+        echo "the user postgres cannot write to $1; create or mount it with that owner" | fact error
+    else
+        findmnt --noheadings --output FSTYPE --target "$1" | tail -n 1 | grep -xE 'ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay' | fact local_disk
+    fi
+}
+
+list_repository() {
+    if tool --io-timeout=10 info --output=json >"$work/info" 2>"$work/errors" &&
+        { grep -q '"code":99' "$work/info" || tool --io-timeout=10 repo-ls "backup/$stanza" >"$work/directories" 2>"$work/errors"; }; then
+        fact info <"$work/info"
+        [ ! -e "$work/directories" ] || fact directories <"$work/directories"
+        sed -n 's/.*WARN: configuration file contains \(.*option.*\)/pgBackRest reports an \1/p' "$work/errors" | fact error
+    else
+        fact unreadable <"$work/errors"
+    fi
+}
+
+# backup_install REPOSITORY_DIRECTORY (PATH CONTENT)...: also removes the generated files that are not named
+backup_install() {
+    [ -z "$1" ] || [ -e "$1" ] || install -d -m 750 -o postgres -g postgres "$1"
+    shift
+    # Without checksums, the next run repeats this step, and takes no file for edited.
+    rm -f "$checksums"
+    : >"$work/wanted"
+    [ $# = 0 ] || (umask 022 && mkdir -p "$directory")
+    while [ $# -gt 0 ]; do
+        printf %s "$2" >"$work/file"
+        case $1 in
+            /etc/systemd/*) install -m 644 "$work/file" "$1.new" ;;
+            *) install -m 640 -g postgres "$work/file" "$1.new" ;;
+        esac
+        sync "$1.new"
+        mv -f "$1.new" "$1"
+        echo "$1" >>"$work/wanted"
+        shift 2
+    done
+    for file in $(backup_files | grep -vxFf "$work/wanted"); do
+        case $file in /etc/systemd/*) systemctl --quiet disable --now "${file##*/}" ;; esac
+        rm "$file"
+    done
+    systemctl daemon-reload
+    if [ -e "/etc/systemd/system/$server" ]; then
+        systemctl --quiet enable "$server"
+        systemctl restart "$server" || fail "$(journalctl --unit "$server" --lines 10 --output cat)"
+    fi
+    if [ -s "$work/wanted" ]; then
+        backup_files | xargs sha256sum >"$checksums.new"
+        mv "$checksums.new" "$checksums"
+    elif [ -d "$directory" ]; then
+        rmdir --ignore-fail-on-non-empty "$directory"
+    fi
+}
+
+backup_create_probe() {
+    as_postgres touch "$1"
+}
+
+backup_find_probe() {
+    as_postgres test -e "$1" || fail "${1%/*} is not the same directory as on $2; mount the same storage on all members"
+}
+
+backup_delete_probe() {
+    as_postgres rm -f "$1"
+}
+
+backup_check_access() {
+    tool --io-timeout=20 repo-ls >/dev/null || fail "(check the firewall, and \"journalctl -u $server\" on the repository host)"
+}
+
+# It reads only pg_control, so a standby can do it too.
+backup_create_stanza() {
+    tool --no-online stanza-create
+}
+
+backup_check_archiving() {
+    tool check
+}
+
+backup_take() {
+    # Other calls need not wait for the backup.
+    exec 9<&-
+    systemctl start "$units-backup.service" || fail "$(journalctl --unit "$units-backup.service" --lines 15 --output cat)"
+    list_repository
+}
+
+backup_start_timers() {
+    backup_files | sed -n 's|.*/\(.*\.timer\)$|\1|p' | xargs systemctl --quiet enable --now
+}
