@@ -142,7 +142,7 @@ public record BackupSection(
                                 "archive_command", tool + " archive-push %p"),
                         // A promotion waits for this command, which by default retries for 60 s.
                         "recovery_conf",
-                        Map.of("restore_command", tool + " --io-timeout=2 archive-get %f %p")));
+                        Map.of("restore_command", tool + " --io-timeout=1 archive-get %f %p")));
     }
 
     @Override
