@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class BackupsPageTest {
     private static final String PAGE = "backups.md";
+    private static final String REBUILD = "Rebuild after losing every node";
     private static final String ADMIN = "192.168.1.20";
     private static final List<String> NODES =
             List.of("192.168.1.11", "192.168.1.12", "192.168.1.13");
@@ -57,7 +58,6 @@ class BackupsPageTest {
         BareMachines.createRoot(
                 root,
                 SshHosts.SSH
-                        + "touch /etc/ssh/sshd_not_to_be_run\n"
                         + installation().get(0)
                         + installation().get(1)
                         + pgBackRest().get(0)
@@ -66,10 +66,8 @@ class BackupsPageTest {
 
     @BeforeEach
     void installCluster() throws Exception {
-        machines =
-                new BareMachines(
-                        directory, root, Stream.concat(NODES.stream(), Stream.of(ADMIN)).toList());
-        addServer(ADMIN);
+        machines = new BareMachines(directory, root, List.of());
+        machines.addWithAddress(ADMIN, ADMIN);
         run(ADMIN, installation().get(2));
         addNodes();
         run(ADMIN, installation().get(3));
@@ -80,11 +78,7 @@ class BackupsPageTest {
     void endMachines() throws Exception {
         if (machines != null) {
             for (String node : NODES) {
-                System.out.println(
-                        machines.type(
-                                        node,
-                                        "tail -n 60 /var/log/matriarch.log || journalctl -n 60 -u matriarch")
-                                .text());
+                System.out.println(machines.type(node, "journalctl -n 60 -u matriarch").text());
             }
             machines.close();
         }
@@ -93,41 +87,44 @@ class BackupsPageTest {
     @Test
     @Tag("long")
     void withPgBackRest() throws Exception {
-        followThePage(pgBackRest(), "/etc/cron.d/pgbackrest");
-        assertThat(
-                        run(
-                                ADMIN,
-                                "matriarchctl generate member demo node4=192.168.1.14; cat demo/node[14]/matriarch.yml"))
-                .containsPattern(
-                        "(?s)name: node1.*192.168.1.14:2222.*pgbackrest.*name: node4.*pgbackrest");
+        assertThat(run(ADMIN, pgBackRest().get(1))).contains("The restore test has passed");
+        restoreAfter(blocks(PAGE, "The schedule").get(0));
+        rebuild(() -> blocks(PAGE, REBUILD));
     }
 
     @Test
     @Tag("long")
     void withBarmanOverSsh() throws Exception {
-        followThePage(barman(), "/etc/cron.d/barman-demo");
-    }
-
-    private void followThePage(List<String> setup, String crontab) throws Exception {
         String firstLeader = leader();
+        List<String> setup = barman();
         for (String step : setup.subList(1, setup.size())) {
             run(ADMIN, step.replace("leader=192.168.1.11", "leader=" + firstLeader));
         }
+        restoreAfter(
+                "{ read -r _ _ _ _ _ user job; runuser -l $user -c \"$job\"; } </etc/cron.d/barman-demo");
+        rebuild(
+                () -> {
+                    run(ADMIN, setup.get(1) + withoutApply().get(0));
+                    startNodes();
+                    awaitOutput("list", "(?s)node1.*node2.*node3");
+                    awaitOutput("explain", "restore demo --to-end --promote");
+                    return blocks(PAGE, REBUILD).stream()
+                            .map(it -> it.replace("matriarchctl apply demo\n", ""))
+                            .toList();
+                });
+    }
+
+    /** Takes a backup of a new leader with this command, and restores it in two ways. */
+    private void restoreAfter(String backup) throws Exception {
         run(ADMIN, CTL + "switchover demo --force");
         awaitStandbys();
         sql("insert into orders values (1001)");
-        run(
-                ADMIN,
-                "tail -n 1 "
-                        + crontab
-                        + " | { read -r _ _ _ _ _ user job; runuser -l $user -c \"$job\"; }");
+        run(ADMIN, backup);
         run(ADMIN, blocks("security.md", "Renew certificates").get(0));
 
         String time = sql("select now()");
         getTableBack(time);
         rewind(time);
-        rebuild(setup.get(1));
-        run(ADMIN, blocks(PAGE, "Test your backups").get(0));
     }
 
     private static String at(String time, String commands) {
@@ -154,7 +151,10 @@ class BackupsPageTest {
         assertThat(sql("select count(*) from orders")).isEqualTo("500");
     }
 
-    private void rebuild(String connectServers) throws Exception {
+    /**
+     * @param commands prepares the new servers, and returns what to type then
+     */
+    private void rebuild(Callable<List<String>> commands) throws Exception {
         sql("insert into orders values (501)");
         String segment = sql("select pg_walfile_name(pg_current_wal_lsn())");
         String done = "test -e /var/lib/postgresql/demo/pg_wal/archive_status/" + segment + ".done";
@@ -165,30 +165,25 @@ class BackupsPageTest {
                 .until(() -> machines.type(leader, done).code() == 0);
         String configuration = run(ADMIN, CTL + "show-config");
         for (String node : NODES) {
+            // The network namespace outlives the processes while it has open connections.
+            Release.succeeded(machines.inNetworkOf(node, "ip link delete eth0"));
             machines.lose(node);
         }
 
         addNodes();
-        run(ADMIN, connectServers + withoutApply().get(0));
-        startNodes();
-        awaitOutput("list", "(?s)node1.*node2.*node3");
-        awaitOutput("explain", "restore demo --to-end --promote");
-        assertThat(run(ADMIN, String.join("", blocks(PAGE, "Rebuild after losing every node"))))
-                .contains("after a commit at")
-                .doesNotContain("is missing from");
+        StringBuilder output = new StringBuilder();
+        for (String command : String.join("", commands.call()).lines().toList()) {
+            output.append(run(ADMIN, command));
+        }
+        assertThat(output).contains("after a commit at").doesNotContain("is missing from");
         assertThat(sql("select count(*) from orders")).isEqualTo("501");
         assertThat(run(ADMIN, CTL + "show-config")).isEqualTo(configuration);
-    }
-
-    /** The machines share a network namespace, so each SSH server gets only its own address. */
-    private void addServer(String address) throws Exception {
-        machines.add(address);
-        run(address, "mkdir -p /run/sshd; /usr/sbin/sshd -o ListenAddress=" + address);
+        run(ADMIN, blocks(PAGE, "Test your backups").get(0));
     }
 
     private void addNodes() throws Exception {
         for (String node : NODES) {
-            addServer(node);
+            machines.addWithAddress(node, node);
         }
     }
 

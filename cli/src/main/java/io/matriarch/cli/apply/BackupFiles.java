@@ -179,6 +179,10 @@ record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterN
         global.put("tls-server-address", own.matches("[\\d.]+|.*:.*") ? own : "*");
         global.put("tls-server-port", Integer.toString(repository().port()));
         global.put("tls-server-auth", client + "=" + cluster().name());
+        // Otherwise a backup would wait 30 minutes for a host that has lost its power.
+        global.put("tcp-keep-alive-idle", "30");
+        global.put("tcp-keep-alive-interval", "10");
+        global.put("tcp-keep-alive-count", "3");
         addCertificates(global, "tls-server");
         member.ifPresent(any -> addRemote(global, "repo1-host", repositoryHost));
     }

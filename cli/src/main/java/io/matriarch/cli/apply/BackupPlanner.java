@@ -8,7 +8,6 @@ import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.Repository;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.RestoreTestResult;
-import io.matriarch.engine.rest.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -73,7 +72,7 @@ final class BackupPlanner implements SectionPlanner {
     public boolean awaitsRestore() {
         return listing.filter(it -> !it.backups().isEmpty()).isPresent()
                 && (facts.systemId().isEmpty() || !isOfAnotherDatabase())
-                && facts.nodes().size() == cluster.nodes().size()
+                && facts.skipped().isEmpty()
                 && facts.hosts().noneMatch(host -> host.has(HostFacts.Fact.SYSTEM_ID))
                 && facts.cluster().outage().isPresent();
     }
@@ -88,7 +87,11 @@ final class BackupPlanner implements SectionPlanner {
             }
             if (host.has(Fact.CHECKSUMS) && host.wanted().isPresent()) {
                 for (String file : host.changes()) {
-                    plan.changes.computeIfAbsent(file, any -> new ArrayList<>()).add(host.name());
+                    String verb = host.files().containsKey(file) ? "new " : "remove ";
+                    plan.changes
+                            .computeIfAbsent(
+                                    verb + Path.of(file).getFileName(), any -> new ArrayList<>())
+                            .add(host.name());
                 }
             }
             String former = host.get(Fact.REPOSITORY);
@@ -236,12 +239,12 @@ final class BackupPlanner implements SectionPlanner {
             add(plan, BackupSteps.Remove::new, host -> isFormer(host) && node(host).isPresent());
             return;
         }
-        Optional<ClusterView> view = facts.cluster().view();
-        boolean standby = view.flatMap(it -> ClusterSettings.of(it).otherSite()).isPresent();
-        boolean ready =
-                listing.isPresent() && !awaitsRestore() && !isOfAnotherDatabase() && !standby;
-        if (standby) {
-            plan.warn("a standby cluster takes no backups until it is promoted");
+        boolean ready = listing.isPresent() && !awaitsRestore() && !isOfAnotherDatabase();
+        // With --skip, the restart that turns archiving on is postponed.
+        if (facts.isStandbyCluster() || !facts.skipped().isEmpty() && !isInUse()) {
+            plan.warn(
+                    "no backup is taken now, because this is a standby cluster or a member is skipped");
+            ready = false;
         }
         if (lacksStanza() && memberWithData().isEmpty()) {
             wanted.stream()
@@ -262,7 +265,8 @@ final class BackupPlanner implements SectionPlanner {
             plan.add(new BackupSteps.TakeBackup(repository()));
         }
         add(plan, BackupSteps.StartTimers::new, BackupHost::needsTimers);
-        Map<String, Object> dynamic = view.flatMap(ClusterView::config).orElse(Map.of());
+        Map<String, Object> dynamic =
+                facts.cluster().view().flatMap(ClusterView::config).orElse(Map.of());
         if (ready
                 && section.get().testDays() > 0
                 && (first || RestoreTestResult.in(dynamic).lastSuccess().isEmpty())) {

@@ -24,6 +24,8 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
     private static final int LAST_READABLE_STATUS = 5;
 
     private static final Pattern S3_MESSAGE = Pattern.compile("<Message>([^<]*)");
+    private static final Pattern UNDECODABLE =
+            Pattern.compile("(Crypto|Format)Error] unable to load info file");
 
     /**
      * @param usable it is of the present database, and neither it nor its full backup was deleted
@@ -36,7 +38,7 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
         String reason =
                 message.strip().lines().findFirst().orElse("no reason was given")
                         + (s3.find() ? " " + s3.group(1) : "")
-                        + (message.contains("CryptoError") ? " check encryption_key" : "");
+                        + (UNDECODABLE.matcher(message).find() ? " check encryption_key" : "");
         return new RepositoryListing(Optional.of(reason), Optional.empty(), List.of());
     }
 
@@ -45,7 +47,8 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
      * @param directories the output of {@code repo-ls backup/STANZA}
      */
     static RepositoryListing parse(String info, String directories) {
-        Fields stanza = new Fields(Json.objects(info).get(0));
+        // With a wrong key, the message quotes decrypted bytes, which pgBackRest does not escape.
+        Fields stanza = new Fields(Json.objects(info.replaceAll("\\p{Cntrl}", " ")).get(0));
         Fields status = stanza.children("repo").get(0).child("status");
         if (status.integer("code") > LAST_READABLE_STATUS) {
             return unreadable(status.required("message"));

@@ -1,0 +1,397 @@
+package io.matriarch.cli.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.cli.generate.BackupSection;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Plans for a running {@link ModelCluster}. The repository host is h6. */
+class BackupPlannerTest {
+    private static final String SYSTEM_ID = "7711187191231420287";
+    private static final String CONFIG = "/etc/matriarch/backup-demo/pgbackrest.conf";
+
+    /** What backup.sh reports, by the host's address. */
+    private final Map<String, Map<String, String>> found = new TreeMap<>();
+
+    private ModelCluster cluster;
+    private String nodes = "a1 b2 c3";
+    private String stanza = "";
+    private String backups = "";
+    private boolean overwrite;
+
+    @BeforeEach
+    void createCluster(@TempDir Path scratch) {
+        cluster = new ModelCluster(scratch.resolve("demo"), nodes);
+        use("h6");
+    }
+
+    private void use(String repository) {
+        cluster.sections = List.of(BackupSection.of(repository));
+    }
+
+    private Map<String, String> on(String host) {
+        return found.computeIfAbsent(host, any -> new HashMap<>());
+    }
+
+    private Facts facts() {
+        Facts facts = cluster.facts(nodes);
+        List<BackupHost> hosts =
+                Stream.concat(
+                                facts.nodes().stream().map(node -> node.spec().host()),
+                                Stream.of("h6"))
+                        .map(
+                                address ->
+                                        new BackupSurvey(null, facts)
+                                                .host(address, values(address)))
+                        .toList();
+        return facts.with(
+                List.of(
+                        new BackupPlanner(
+                                facts, hosts, RepositoryListingTest.time("20T12:00").toInstant())));
+    }
+
+    private Map<String, String> values(String address) {
+        Map<String, String> values = new HashMap<>(on(address));
+        if (values.containsKey("unreachable")) {
+            values.keySet().retainAll(Set.of("unreachable"));
+        } else if (!values.containsKey("unreadable")) {
+            values.put("info", RepositoryListingTest.info(stanza, backups));
+            values.put("directories", RepositoryListingTest.directories(backups));
+        }
+        return values;
+    }
+
+    private ApplyPlan plan() {
+        return Planner.plan(facts(), overwrite);
+    }
+
+    /** Runs the plan on the model. */
+    private void apply() {
+        Facts facts = facts();
+        for (Step step : Planner.plan(facts, false).steps) {
+            if (step instanceof BackupSteps.Install install) {
+                install.hosts().forEach(this::install);
+            } else if (step instanceof BackupSteps.StartTimers timers) {
+                timers.hosts()
+                        .forEach(
+                                it ->
+                                        on(it.address())
+                                                .put("timers", it.files().keySet().toString()));
+            } else if (step instanceof BackupSteps.CreateStanza) {
+                stanza = SYSTEM_ID;
+            } else if (step instanceof BackupSteps.TakeBackup) {
+                backups = "F20T11:00";
+            } else if (step instanceof BackupSteps.TestRestore) {
+                cluster.dynamic.put("restore_test", Map.of("last_success", 1));
+            } else if (step.getClass().getEnclosingClass() == Step.class
+                    && !(step instanceof Step.RestartPostgres)) {
+                cluster.run(step, facts);
+            }
+        }
+    }
+
+    private void install(BackupHost host) {
+        String checksums =
+                host.files().entrySet().stream()
+                        .map(file -> BackupHost.sha256(file.getValue()) + "  " + file.getKey())
+                        .collect(Collectors.joining("\n"));
+        String location = host.wanted().orElseThrow().section().repository().location();
+        on(host.address())
+                .putAll(
+                        Map.of(
+                                "checksums",
+                                checksums,
+                                "installed_checksums",
+                                checksums,
+                                "repository",
+                                location));
+    }
+
+    private void loseAllMembers() {
+        List.of("h1", "h2", "h3")
+                .forEach(
+                        host -> {
+                            cluster.hosts.get(host).clear();
+                            on(host).clear();
+                        });
+    }
+
+    private static Arguments row(
+            String name, Consumer<BackupPlannerTest> change, String steps, String text) {
+        return Arguments.of(name, change, steps, text);
+    }
+
+    /** Like {@link #row}, after backups to h6 were set up. */
+    private static Arguments later(
+            String name, Consumer<BackupPlannerTest> change, String steps, String text) {
+        Consumer<BackupPlannerTest> setUp = BackupPlannerTest::apply;
+        return row(name, setUp.andThen(change), steps, text);
+    }
+
+    static Stream<Arguments> firstRuns() {
+        String rest = "CheckArchiving TakeBackup StartTimers TestRestore";
+        return Stream.of(
+                row(
+                        "a running cluster",
+                        t -> {},
+                        "Install Install CheckAccess CreateStanza restart " + rest,
+                        ""),
+                row(
+                        "a new cluster",
+                        BackupPlannerTest::loseAllMembers,
+                        "Install Install CheckAccess start CreateStanza " + rest,
+                        "new, empty database"),
+                row(
+                        "a shared directory",
+                        t -> t.use("/mnt"),
+                        "CheckSharing Install CreateStanza restart " + rest,
+                        ""),
+                row(
+                        "a skipped member",
+                        t -> t.cluster.skipped = Set.of("c"),
+                        "Install Install CheckAccess CreateStanza StartTimers",
+                        "no backup is taken now"),
+                row(
+                        "existing backups",
+                        t -> {
+                            t.stanza = SYSTEM_ID;
+                            t.backups = "F01T02:00 D02T02:00 F05T02:00";
+                        },
+                        "Install Install CheckAccess restart " + rest,
+                        "deletes these backups and their WAL: F01T02:00, D02T02:00"),
+                row(
+                        "an own archive_command, overwritten",
+                        t -> {
+                            t.on("h1").put("archive_command", "yes");
+                            t.on("h6").put("cron", "/etc/cron.d/pgbackrest");
+                            t.overwrite = true;
+                        },
+                        "Install Install CheckAccess CreateStanza restart " + rest,
+                        "/etc/cron.d/pgbackrest on h6"));
+    }
+
+    static Stream<Arguments> laterRuns() {
+        return Stream.of(
+                later("no change", t -> {}, "", "Nothing to do"),
+                later(
+                        "a stopped timer",
+                        t -> t.on("h6").remove("timers"),
+                        "StartTimers",
+                        "timers on h6"),
+                later(
+                        "a stopped server",
+                        t -> t.on("h2").put("server_due", "yes"),
+                        "Install CheckAccess CheckArchiving",
+                        "units on b"),
+                later(
+                        "an interrupted first backup",
+                        t -> t.found.values().forEach(it -> it.remove("timers")),
+                        "CheckArchiving TakeBackup StartTimers TestRestore",
+                        ""),
+                later(
+                        "an interrupted test",
+                        t -> t.cluster.dynamic.remove("restore_test"),
+                        "TestRestore",
+                        ""),
+                later(
+                        "a deleted backup",
+                        t -> t.backups += "x",
+                        "CheckArchiving TakeBackup TestRestore",
+                        ""),
+                later(
+                        "a replaced host",
+                        t -> t.nodes = "a1 b2 c4",
+                        "Install Install CheckAccess Remove start CheckArchiving StartTimers",
+                        "units from h3"),
+                later(
+                        "a new name on the same host",
+                        t -> t.nodes = "a1 b2 d3",
+                        "Install CheckAccess start CheckArchiving",
+                        ""),
+                later(
+                        "a new member during an outage",
+                        t -> {
+                            t.on("h6").put("unreachable", "timed out");
+                            t.nodes = "a1 b2 c3 d4";
+                        },
+                        "Install start StartTimers",
+                        "timed out; run apply again"),
+                later(
+                        "an upgrade without stanza-upgrade",
+                        t -> t.stanza = "42",
+                        "",
+                        "stanza-upgrade"),
+                later(
+                        "another repository",
+                        t -> {
+                            t.use("/mnt");
+                            t.stanza = "";
+                            t.backups = "";
+                        },
+                        "CheckSharing Remove Install CreateStanza CheckArchiving TakeBackup StartTimers TestRestore",
+                        "h6:/var/lib/pgbackrest is kept"),
+                later(
+                        "no section",
+                        t -> t.cluster.sections = List.of(),
+                        "restart Remove Remove",
+                        "gets no more backups"),
+                later(
+                        "all members lost",
+                        BackupPlannerTest::loseAllMembers,
+                        "Install CheckAccess start StartTimers AwaitDaemons",
+                        "wait for a restore"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource({"firstRuns", "laterRuns"})
+    void plans(String name, Consumer<BackupPlannerTest> change, String steps, String text) {
+        change.accept(this);
+        ApplyPlan plan = plan();
+        assertThat(plan.obstacles).isEmpty();
+        assertThat(
+                        plan.steps.stream()
+                                .flatMap(step -> word(step).stream())
+                                .collect(Collectors.joining(" ")))
+                .isEqualTo(steps);
+        assertThat(String.join("\n", plan.lines("demo"))).contains(text);
+    }
+
+    private static Optional<String> word(Step step) {
+        return step.getClass().getEnclosingClass() == BackupSteps.class
+                ? Optional.of(step.getClass().getSimpleName())
+                : Optional.ofNullable(
+                        Map.of(Step.Start.class, "start", Step.RestartPostgres.class, "restart")
+                                .get(step.getClass()));
+    }
+
+    private static Map<String, Object> parameter(String name, String value) {
+        return Map.of("postgresql", Map.of("parameters", Map.of(name, value)));
+    }
+
+    static Stream<Arguments> obstacles() {
+        return Stream.of(
+                row(
+                        "a missing package",
+                        t -> t.on("h2").put("error", "no package"),
+                        "",
+                        "b: no package"),
+                row(
+                        "two versions",
+                        t -> List.of("h1", "h6").forEach(it -> t.on(it).put("version", it)),
+                        "",
+                        "a has h1, h6 has h6"),
+                row(
+                        "an unreachable host",
+                        t -> t.on("h6").put("unreachable", "timed out"),
+                        "",
+                        "h6 could not read the repository"),
+                row("another database", t -> t.stanza = "42", "", "belongs to another database"),
+                row(
+                        "a stanza without backups",
+                        t -> {
+                            t.stanza = "42";
+                            t.loseAllMembers();
+                        },
+                        "",
+                        "belongs to another database"),
+                row(
+                        "another cluster of this name",
+                        t -> t.on("h6").put("cluster_ca", "BEGIN CERTIFICATE-----AAAA"),
+                        "",
+                        "this name and another CA"),
+                row(
+                        "a local disk",
+                        t -> {
+                            t.use("/mnt");
+                            t.on("h3").put("local_disk", "xfs");
+                        },
+                        "",
+                        "own disk of c (xfs)"),
+                row(
+                        "a command in PostgreSQL's files",
+                        t -> t.on("h1").put("archive_command", "yes"),
+                        "",
+                        "its own postgresql.parameters.archive_command"),
+                row(
+                        "a dynamic command",
+                        t -> t.cluster.dynamic.putAll(parameter("archive_command", "cp")),
+                        "",
+                        "its own postgresql.parameters.archive_command"),
+                row(
+                        "a dynamic delay",
+                        t ->
+                                t.cluster.dynamic.put(
+                                        "postgresql",
+                                        Map.of(
+                                                "recovery_conf",
+                                                Map.of("recovery_min_apply_delay", "1h"))),
+                        "",
+                        "its own postgresql.recovery_conf.recovery_min_apply_delay"),
+                row(
+                        "a command in cluster.yml",
+                        t -> t.cluster.settings = parameter("archive_command", "cp"),
+                        "",
+                        "archive_command in cluster.yml conflicts"),
+                row(
+                        "another tool",
+                        t -> t.cluster.settings = Map.of("restore", Map.of("tool", "barman")),
+                        "",
+                        "restore.tool in cluster.yml conflicts"),
+                later(
+                        "an edited file",
+                        t -> t.on("h6").put("checksums", "0  " + CONFIG),
+                        "",
+                        CONFIG + " on h6 was edited"),
+                later(
+                        "a wrong new path",
+                        t -> {
+                            t.use("h6:/srv");
+                            t.on("h6").put("unreadable", "denied");
+                        },
+                        "",
+                        "h6:/srv: denied"),
+                later(
+                        "a rebuild without the repository",
+                        t -> {
+                            t.loseAllMembers();
+                            t.on("h6").put("unreadable", "denied");
+                        },
+                        "",
+                        "could not read the repository"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("obstacles")
+    void refuses(String name, Consumer<BackupPlannerTest> change, String steps, String text) {
+        change.accept(this);
+        ApplyPlan plan = plan();
+        assertThat(plan.obstacles).singleElement().asString().contains(text);
+        assertThat(plan.steps).isEmpty();
+    }
+
+    @Test
+    void aRebuildWaitsForNoLeaderAndEndsWithTheRestoreCommand() {
+        apply();
+        loseAllMembers();
+        assertThat(plan().has(Step.Wait.class, Step.CheckLogins.class)).isFalse();
+        assertThat(facts().sections().get(0).summary())
+                .last()
+                .asString()
+                .endsWith("demo/matriarchctl.yml restore demo --to-end --promote");
+    }
+}
