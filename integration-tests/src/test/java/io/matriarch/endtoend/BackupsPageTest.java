@@ -90,6 +90,12 @@ class BackupsPageTest {
         assertThat(run(ADMIN, pgBackRest().get(1))).contains("The restore test has passed");
         restoreAfter(blocks(PAGE, "The schedule").get(0));
         rebuild(() -> blocks(PAGE, REBUILD));
+        assertThat(
+                        run(
+                                ADMIN,
+                                "matriarchctl generate member demo node4=192.168.1.14; cat demo/node[14]/matriarch.yml"))
+                .containsPattern(
+                        "(?s)name: node1.*192.168.1.14:2222.*pgbackrest.*name: node4.*pgbackrest");
     }
 
     @Test
