@@ -92,7 +92,7 @@ class BackupRepositoriesTest {
         // Debian 12's pgBackRest knows no version after 15, so the upgrade begins with 14.
         oldBinDir = Release.shell("../dev/postgresql 14 2>/dev/null").strip();
         Release.shell(
-                "cp -a --parents \"$1\" \"$2\"; [ ! -d /usr/share/postgresql/14 ] || cp -a --parents /usr/share/postgresql/14 \"$2\"",
+                "tar -c --ignore-failed-read \"$1\" /usr/share/postgresql/14 | tar -xC \"$2\"",
                 Path.of(oldBinDir).getParent(),
                 root);
     }

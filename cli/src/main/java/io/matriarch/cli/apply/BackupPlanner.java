@@ -255,7 +255,7 @@ final class BackupPlanner implements SectionPlanner {
         // The timers start after the first backup, so they tell a repeated run that it was taken.
         boolean first =
                 ready
-                        && (listing.get().newest().isEmpty()
+                        && (listing.get().needsRepair()
                                 || !isInUse()
                                 || wanted.stream().allMatch(BackupHost::needsTimers));
         if (first || ready && isChanging()) {

@@ -30,7 +30,7 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
     /**
      * @param usable it is of the present database, and neither it nor its full backup was deleted
      */
-    record Backup(String label, boolean full, Instant end, boolean usable) {}
+    record Backup(String label, boolean full, Instant end, boolean deleted, boolean usable) {}
 
     /** Keeps only the cause, because the rest can be a whole HTTP request. */
     static RepositoryListing unreadable(String message) {
@@ -78,13 +78,19 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
                 label,
                 backup.required("type").equals("full"),
                 Instant.ofEpochSecond(backup.child("timestamp").number("stop").orElseThrow()),
-                backup.child("database").integer("id") == database
+                !present.contains(label),
+ backup.child("database").integer("id") == database
                         && present.contains(label)
                         && present.containsAll(backup.texts("reference")));
     }
 
     Optional<Backup> newest() {
         return backups.stream().filter(Backup::usable).reduce((older, newer) -> newer);
+    }
+
+    /** Whether there is no usable backup, or a deleted one, which only a backup takes off the list. */
+    boolean needsRepair() {
+        return newest().isEmpty() || backups.stream().anyMatch(Backup::deleted);
     }
 
     /**
@@ -107,11 +113,8 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
                 || outdated.contains(newest().orElseThrow().label())) {
             return Optional.of("full");
         }
-        return Optional.of("diff")
-                .filter(
-                        any ->
-                                recent.stream()
-                                        .allMatch(it -> it.end().isBefore(planned.toInstant())));
+boolean done = recent.stream().anyMatch(it -> !it.end().isBefore(planned.toInstant()));
+        return done && !needsRepair() ? Optional.empty() : Optional.of("diff");
     }
 
     /** The labels that the next backup deletes: all before the last full one that is old enough. */

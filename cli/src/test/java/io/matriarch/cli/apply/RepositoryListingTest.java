@@ -84,6 +84,7 @@ class RepositoryListingTest {
                     one catch-up is enough     | F16T02:10 D20T15:01   | 20T15:05 | none
                     after a long outage        | F01T02:10             | 20T15:00 | full
                     a deleted diff             | F19T02:10 D20T02:10x  | 20T12:00 | diff
+                    a deleted old backup       | F12T02:10x F20T02:10  | 20T12:00 | diff
                     a deleted full backup      | F19T02:10x D20T02:10  | 20T12:00 | full
                     after a major upgrade      | F20T02:10o            | 20T12:00 | full
                     from a wrong clock         | F19T02:10 D25T02:10   | 20T12:00 | diff
