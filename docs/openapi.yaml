@@ -1126,6 +1126,7 @@ components:
             lease_seconds_left: {type: integer, description: Only on the leader. Seconds until the leader lease expires unless it is renewed.}
             problems: {type: array, description: The problems that this member has found. Absent if there are none., items: {$ref: '#/components/schemas/Problem'}}
             backups: {$ref: '#/components/schemas/Backups'}
+            virtual_ip: {type: string, description: 'The virtual IP address, while the host of this member has it.'}
 
     Backups:
       type: object
@@ -1396,6 +1397,13 @@ components:
             within_seconds: {type: number, description: The longest time until a successor takes over.}
             sentence: {type: string}
         backups: {$ref: '#/components/schemas/Backups'}
+        virtual_ip:
+          type: object
+          description: Absent if the cluster has no virtual IP address.
+          required: [address, members]
+          properties:
+            address: {type: string}
+            members: {type: array, items: {type: string}, description: The responding members whose hosts have the address.}
         hints: {type: array, items: {type: string}, description: Advice that raises no alert. Only the primary has any.}
         if_store_is_silent: {type: string, description: What would happen during a DCS outage.}
         if_site_is_lost:
@@ -1542,6 +1550,7 @@ components:
         replay_paused: {const: true}
         pending_restart: {const: true}
         runs_patroni: {const: true}
+        virtual_ip: {type: string, description: 'The virtual IP address, while the host of this member has it.'}
         action: {type: string, description: The operation on PostgreSQL that is in progress.}
         matriarch_copy: {$ref: '#/components/schemas/CloneProgress'}
         tags: {$ref: '#/components/schemas/Tags'}

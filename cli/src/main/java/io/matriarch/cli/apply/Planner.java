@@ -9,6 +9,7 @@ import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.rest.ClusterSettings;
+import io.matriarch.engine.restore.RestoreOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -192,7 +193,9 @@ final class Planner {
                     "maintenance mode is on, so the daemons do not start or stop PostgreSQL; run \"matriarchctl resume\" first");
         }
         plan.warnings.addAll(faults);
-        MaintenanceRunCodec.read(view).ifPresent(this::checkProcedure);
+        MaintenanceRunCodec.read(view)
+                .filter(run -> RestoreOrder.testIn(run).isEmpty())
+                .ifPresent(this::checkProcedure);
     }
 
     /** New local rules go to one standby first, which is the same in a repeated run. */

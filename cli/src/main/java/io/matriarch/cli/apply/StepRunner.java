@@ -27,6 +27,7 @@ import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.plugin.RaftAdministration;
 import io.matriarch.engine.rest.ClusterSettings;
+import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,9 +71,16 @@ record StepRunner(
                 .orElseThrow(() -> new StepFailure("the leader is not on a host of this run"));
     }
 
-    /** Fails if an operator has begun a pause or a procedure that the plan does not expect. */
+    /**
+     * Fails if an operator has begun a pause or a procedure that the plan does not expect. A
+     * restore test yields.
+     */
     private ClusterView checkNoMaintenance() throws InterruptedException {
         ClusterView view = view();
+        if (MaintenanceRunCodec.read(view).flatMap(RestoreOrder::testIn).isPresent()) {
+            new MaintenanceRunner(surroundings, client.session).cancelRestoreTest();
+            view = view();
+        }
         if (isPausedByOperator(view)
                 && facts.cluster().view().filter(StepRunner::isPausedByOperator).isEmpty()) {
             throw new StepFailure(

@@ -36,7 +36,7 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String
 
     /** The survey of each section, in the order of their steps. */
     private static final List<BiFunction<Ssh, Facts, SectionPlanner>> SECTIONS =
-            List.of(DatabasePlanner::survey, BackupSurvey::take);
+            List.of(VirtualIpSurvey::take, DatabasePlanner::survey, BackupSurvey::take);
 
     Facts take() throws InterruptedException {
         List<Node> nodes =

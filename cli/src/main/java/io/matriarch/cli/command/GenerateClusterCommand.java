@@ -133,6 +133,7 @@ final class GenerateClusterCommand extends CtlCommand {
     private Optional<String> sshUser = Optional.empty();
 
     @Mixin private BackupOptions backup;
+    @Mixin private VirtualIpOptions virtualIp;
     @Mixin private CertificateValidity validity;
 
     @Override
@@ -203,6 +204,7 @@ final class GenerateClusterCommand extends CtlCommand {
                             databases.stream().map(Databases.Database::parse).toList(), Set.of()));
         }
         backup.section().ifPresent(sections::add);
+        virtualIp.section().ifPresent(sections::add);
         return sections;
     }
 

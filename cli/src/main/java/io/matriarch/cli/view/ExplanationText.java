@@ -43,6 +43,7 @@ public record ExplanationText(ExplanationDocument document, Clock clock) {
                             .formatted(document.toldBy(), document.secondsOld().get().longValue()));
         }
         lines.add(document.leader().map(this::leader).orElse("The cluster has no leader."));
+        document.virtualIp().map(ExplanationText::virtualIp).ifPresent(lines::add);
         if (document.pause()) {
             lines.add("Maintenance mode: on");
         }
@@ -59,6 +60,14 @@ public record ExplanationText(ExplanationDocument document, Clock clock) {
         document.backups().ifPresent(backups -> lines.addAll(List.of("", backups(backups))));
         document.hints().forEach(hint -> lines.addAll(List.of("", "Hint: " + hint)));
         return lines;
+    }
+
+    private static String virtualIp(ExplanationDocument.VirtualIp ip) {
+        String members =
+                ip.members().isEmpty()
+                        ? "no member that responds"
+                        : String.join(" and ", ip.members());
+        return "The virtual IP address %s is on %s.".formatted(ip.address(), members);
     }
 
     private String backups(BackupsDocument backups) {

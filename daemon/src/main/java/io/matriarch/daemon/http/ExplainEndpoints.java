@@ -176,7 +176,9 @@ final class ExplainEndpoints {
     private Response withHints(Explanation explanation) {
         Optional<BackupsDocument> backups =
                 control.backups().map(it -> BackupsDocument.of(it, control.report().settings()));
-        return Response.json(200, ExplanationDocument.of(explanation, backups, checks.hints()));
+        return Response.json(
+                200,
+                ExplanationDocument.of(explanation, backups, control.virtualIp(), checks.hints()));
     }
 
     private static Response problemsOf(Explanation all) {

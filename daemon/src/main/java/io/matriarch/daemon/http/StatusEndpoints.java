@@ -8,6 +8,7 @@ import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.port.VirtualIpState;
 import io.matriarch.engine.rest.HealthChecks;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
@@ -28,7 +29,10 @@ final class StatusEndpoints {
 
     /** The parts of the status document that change between two reports. */
     private record Extras(
-            List<Problem> problems, Optional<Long> leaseSeconds, Optional<BackupState> backups) {}
+            List<Problem> problems,
+            Optional<Long> leaseSeconds,
+            Optional<BackupState> backups,
+            Optional<VirtualIpState> virtualIp) {}
 
     /** The status document as text, and all that it tells of. */
     private record Told(MemberReport report, boolean failsafe, Extras extras, String text) {
@@ -109,7 +113,8 @@ final class StatusEndpoints {
                 new Extras(
                         control.problems(),
                         control.leaseLeft().map(Duration::toSeconds),
-                        control.backups());
+                        control.backups(),
+                        control.virtualIp());
         Optional<Told> last = told.filter(each -> each.isOf(report, failsafeNow, extras));
         if (last.isPresent()) {
             return last.get().text();
@@ -121,7 +126,8 @@ final class StatusEndpoints {
                                 failsafeNow,
                                 extras.leaseSeconds(),
                                 extras.problems(),
-                                extras.backups()));
+                                extras.backups(),
+                                extras.virtualIp()));
         told = Optional.of(new Told(report, failsafeNow, extras, text));
         return text;
     }

@@ -155,6 +155,9 @@ record OverviewDocument(
         reported.matriarch()
                 .flatMap(StatusDocument.Extension::action)
                 .ifPresent(action -> document.put("action", action));
+        reported.matriarch()
+                .flatMap(StatusDocument.Extension::virtualIp)
+                .ifPresent(address -> document.put("virtual_ip", address));
         reported.matriarchCopy().ifPresent(copy -> document.put(CopyProgress.KEY, copy.values()));
         if (reported.xlog().flatMap(StatusDocument.Wal::paused).orElse(false)) {
             document.put("replay_paused", true);

@@ -7,6 +7,7 @@ import io.matriarch.engine.port.DiagnosticsPort;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.ServerDiagnostics;
+import io.matriarch.engine.port.VirtualIpState;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.restore.BackupMonitor;
@@ -35,6 +36,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
     private final Supplier<List<Fault>> poolers;
     private final CertificateMonitor certificates;
     private final BackupMonitor backups;
+    private final VirtualIpMonitor virtualIp;
     private final DcsProbe probe;
     private final CpuMonitor cpu = new CpuMonitor(Path.of("/"));
     private final boolean raftVoter;
@@ -59,6 +61,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         this.poolers = poolers;
         this.certificates = certificates;
         this.backups = backups;
+        this.virtualIp = new VirtualIpMonitor(ticker);
         this.probe = new DcsProbe(dcs, embedded, ticker);
         this.raftVoter = isRaftVoter(section);
         this.raftDirectory =
@@ -77,6 +80,9 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         backups.poll();
         List<Fault> faults = new ArrayList<>(poolers.get());
         faults.addAll(certificates.poll(tlsFiles()));
+        virtualIp()
+                .flatMap(ip -> member.report().local().flatMap(ip::fault))
+                .ifPresent(faults::add);
         local.reloadError()
                 .map(place -> "error in the configuration: " + place)
                 .ifPresent(error -> faults.add(Fault.of(Fault.Kind.MEMBER_FILE, error)));
@@ -99,6 +105,11 @@ final class DaemonDiagnostics implements DiagnosticsPort {
     @Override
     public Optional<BackupState> backups() {
         return backups.state();
+    }
+
+    @Override
+    public Optional<VirtualIpState> virtualIp() {
+        return virtualIp.state(local.config());
     }
 
     @Override

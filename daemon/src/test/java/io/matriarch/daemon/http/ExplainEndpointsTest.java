@@ -82,7 +82,8 @@ class ExplainEndpointsTest {
                         new Succession(
                                 List.of(), OptionalLong.empty(), Duration.ofSeconds(30), "nobody"),
                         "pg1 stops",
-                        Optional.empty()));
+                        Optional.empty(),
+                        List.of()));
 
         assertThat(api.call("GET", "/explain"))
                 .isEqualTo(

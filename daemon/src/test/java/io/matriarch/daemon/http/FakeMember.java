@@ -24,6 +24,7 @@ import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.SynchronousStandbys;
+import io.matriarch.engine.port.VirtualIpState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,6 +64,13 @@ final class FakeMember implements MemberControl {
     @Override
     public Optional<BackupState> backups() {
         return backups;
+    }
+
+    volatile Optional<VirtualIpState> virtualIp = Optional.empty();
+
+    @Override
+    public Optional<VirtualIpState> virtualIp() {
+        return virtualIp;
     }
 
     @Override

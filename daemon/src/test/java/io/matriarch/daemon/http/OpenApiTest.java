@@ -14,6 +14,7 @@ import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PoolerStatus;
+import io.matriarch.engine.port.VirtualIpState;
 import io.matriarch.engine.rest.RequestTarget;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -64,6 +65,7 @@ class OpenApiTest {
     void everyOperationAndFieldMatchesRealResponses() throws IOException {
         api.checks.hints = List.of("WAL archiving is off.");
         api.member.backups = Optional.of(SampleStates.BACKUPS);
+        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", true, false));
         healthChecks();
         status();
         configuration();

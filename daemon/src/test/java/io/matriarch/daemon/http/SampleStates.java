@@ -242,7 +242,8 @@ final class SampleStates {
                                                         List.of("b"),
                                                         true,
                                                         "If site dc1 were lost")),
-                                        "This assumes"))));
+                                        "This assumes")),
+                        List.of("pg3")));
         insight.rehearsal.complete(
                 new Rehearsal(true, "what", OptionalLong.of(0), "nothing", members));
         insight.changes = List.of(promotion());
@@ -272,7 +273,8 @@ final class SampleStates {
                         members,
                         new Explanation.Succession(List.of(), unknown, Duration.ZERO, ""),
                         "",
-                        leader.map(any -> new SiteLosses(List.of(), ""))));
+                        leader.map(any -> new SiteLosses(List.of(), "")),
+                        List.of()));
         insight.rehearsal.complete(new Rehearsal(false, "what", unknown, "", List.of()));
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.model.Explanation;
+import io.matriarch.engine.port.VirtualIpState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,18 @@ class WireFormatTest {
                             Files.readString(Path.of("src/test/resources/wire-format/backups.txt"))
                                     .strip());
         }
+    }
+
+    @Test
+    void virtualIp() {
+        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", false, false));
+        assertThat(api.call("GET", "/patroni")).doesNotContain("virtual_ip");
+        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", true, false));
+        SampleStates.explain(api.member.insight);
+        assertThat(api.call("GET", "/patroni")).contains("\"virtual_ip\": \"10.0.0.9\"");
+        assertThat(api.call("GET", "/explain"))
+                .contains(
+                        "\"virtual_ip\": {\"address\": \"10.0.0.9\", \"members\": [\"pg1\", \"pg3\"]}");
     }
 
     @Test

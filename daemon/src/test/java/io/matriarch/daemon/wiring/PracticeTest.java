@@ -45,7 +45,8 @@ class PracticeTest {
                                     new Succession(
                                             List.of(), OptionalLong.empty(), Duration.ZERO, ""),
                                     "",
-                                    Optional.empty()));
+                                    Optional.empty(),
+                                    List.of()));
         }
 
         @Override

@@ -5,11 +5,13 @@ import io.matriarch.engine.codec.ProblemCodec;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.SiteLosses;
+import io.matriarch.engine.port.VirtualIpState;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The response of {@code GET /explain}. {@link Explanation} describes the values.
@@ -33,6 +35,7 @@ public record ExplanationDocument(
         Optional<Sites> ifSiteIsLost,
         List<CandidateStatus> members,
         Optional<BackupsDocument> backups,
+        Optional<VirtualIp> virtualIp,
         @OmitEmpty List<String> hints) {
     /** The leader, and the rule that made it the leader. */
     public record Leader(
@@ -45,11 +48,17 @@ public record ExplanationDocument(
             Optional<Number> withinSeconds,
             String sentence) {}
 
+    /** The virtual IP address, and the responding members whose hosts have it. */
+    public record VirtualIp(String address, List<String> members) {}
+
     /** What would follow the loss of each site. */
     public record Sites(List<SiteLosses.Loss> sites, @OmitEmpty String assumption) {}
 
     public static ExplanationDocument of(
-            Explanation source, Optional<BackupsDocument> backups, List<String> hints) {
+            Explanation source,
+            Optional<BackupsDocument> backups,
+            Optional<VirtualIpState> virtualIp,
+            List<String> hints) {
         Explanation.Succession next = source.ifLeaderDies();
         Optional<Number> within = Optional.of(seconds(next.within()));
         return new ExplanationDocument(
@@ -67,7 +76,15 @@ public record ExplanationDocument(
                 source.ifSiteIsLost().map(it -> new Sites(it.sites(), it.assumption())),
                 source.prospects().stream().map(CandidateStatus::of).toList(),
                 backups,
+                virtualIp.map(own -> toVirtualIp(own, source)),
                 hints);
+    }
+
+    private static VirtualIp toVirtualIp(VirtualIpState own, Explanation source) {
+        Stream<String> self = Stream.of(source.by()).filter(any -> own.present());
+        return new VirtualIp(
+                own.address(),
+                Stream.concat(self, source.othersWithVirtualIp().stream()).sorted().toList());
     }
 
     private static Leader toLeader(Explanation.Leadership leader) {

@@ -23,6 +23,7 @@ import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.VirtualIpState;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -133,6 +134,7 @@ public record StatusDocument(
      * @param rule of the HA loop's last decision
      * @param action the operation on PostgreSQL that is in progress
      * @param failsafe the state of failsafe mode, as a sentence
+     * @param virtualIp the virtual IP address, while the member's host has it
      */
     public record Extension(
             Optional<String> version,
@@ -143,7 +145,8 @@ public record StatusDocument(
             Optional<ElectionReport> election,
             Optional<Number> leaseSecondsLeft,
             @OmitEmpty List<Problem> problems,
-            Optional<BackupsDocument> backups) {}
+            Optional<BackupsDocument> backups,
+            Optional<String> virtualIp) {}
 
     /**
      * @param failsafeActive the member leads without the DCS, or has acknowledged a leader that
@@ -154,7 +157,8 @@ public record StatusDocument(
             boolean failsafeActive,
             Optional<Long> leaseSecondsLeft,
             List<Problem> problems,
-            Optional<BackupState> backups) {
+            Optional<BackupState> backups,
+            Optional<VirtualIpState> virtualIp) {
         ReportedState reported = new ReportedState(report);
         Optional<PostgresStatus> status = reported.status();
         Optional<LocalState> local = report.local();
@@ -179,7 +183,8 @@ public record StatusDocument(
                         report.currentElection(),
                         leaseSecondsLeft.map(Number.class::cast),
                         problems,
-                        backups.map(it -> BackupsDocument.of(it, report.settings())));
+                        backups.map(it -> BackupsDocument.of(it, report.settings())),
+                        virtualIp.filter(VirtualIpState::present).map(VirtualIpState::address));
         return new StatusDocument(
                 Optional.of(reported.state()),
                 status.map(PostgresStatus::postmasterStartTime),
@@ -283,7 +288,8 @@ public record StatusDocument(
                         new PeerStatus.Sender(
                                 patroni.flatMap(Identity::name),
                                 patroni.flatMap(Identity::scope),
-                                databaseSystemIdentifier)));
+                                databaseSystemIdentifier),
+                        matriarch.flatMap(Extension::virtualIp).isPresent()));
     }
 
     private static boolean isSet(Optional<Object> value) {

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
  * @param ifLeaderDies what would come next
  * @param ifStoreIsSilent what comes, or would come, of that; one sentence
  * @param ifSiteIsLost empty without sites or without a leader
+ * @param othersWithVirtualIp the other members that have reported the virtual IP address
  */
 public record Explanation(
         String scope,
@@ -33,7 +34,8 @@ public record Explanation(
         List<Prospect> prospects,
         Succession ifLeaderDies,
         String ifStoreIsSilent,
-        Optional<SiteLosses> ifSiteIsLost) {
+        Optional<SiteLosses> ifSiteIsLost,
+        List<String> othersWithVirtualIp) {
     public Explanation {
         problems = List.copyOf(problems);
         prospects = List.copyOf(prospects);

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param election empty for Patroni and for older releases
  * @param problems those that it has found; no decision depends on them
  * @param sender who it says that it is
+ * @param hasVirtualIp its host has the virtual IP address; no decision depends on that
  */
 public record PeerStatus(
         boolean running,
@@ -29,7 +30,8 @@ public record PeerStatus(
         boolean patroni,
         Optional<ElectionReport> election,
         List<Problem> problems,
-        Sender sender) {
+        Sender sender,
+        boolean hasVirtualIp) {
 
     /** The identity in a response. A field is empty if the response lacks it. */
     public record Sender(Optional<String> name, Optional<String> scope, Optional<String> systemId) {
@@ -80,7 +82,8 @@ public record PeerStatus(
                 patroni,
                 election,
                 problems,
-                Sender.UNKNOWN);
+                Sender.UNKNOWN,
+                false);
     }
 
     /** Of a member of Matriarch whose server has replayed all that it received. */

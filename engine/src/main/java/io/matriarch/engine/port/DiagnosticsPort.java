@@ -20,6 +20,11 @@ public interface DiagnosticsPort {
         return Optional.empty();
     }
 
+    /** Empty unless {@code postgresql.virtual_ip} is set. Any thread may call it. */
+    default Optional<VirtualIpState> virtualIp() {
+        return Optional.empty();
+    }
+
     /** Asks the other members, on other threads and connections than the HA loop uses. */
     PeerPort peers();
 

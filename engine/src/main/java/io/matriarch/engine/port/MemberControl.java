@@ -68,6 +68,11 @@ public interface MemberControl {
         return Optional.empty();
     }
 
+    /** Empty unless {@code postgresql.virtual_ip} is set. Never blocks. */
+    default Optional<VirtualIpState> virtualIp() {
+        return Optional.empty();
+    }
+
     /** The time until the leader lease expires; empty unless this member holds it. Never blocks. */
     default Optional<Duration> leaseLeft() {
         return Optional.empty();

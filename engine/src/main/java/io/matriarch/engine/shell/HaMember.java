@@ -23,6 +23,7 @@ import io.matriarch.engine.port.PoolerPort;
 import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
+import io.matriarch.engine.port.VirtualIpState;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
@@ -212,6 +213,11 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
     @Override
     public Optional<BackupState> backups() {
         return loop.problems.backups();
+    }
+
+    @Override
+    public Optional<VirtualIpState> virtualIp() {
+        return loop.problems.virtualIp();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.ServerDiagnostics;
+import io.matriarch.engine.port.VirtualIpState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,6 +106,11 @@ final class ProblemMonitor {
     /** May be called from any thread. */
     Optional<BackupState> backups() {
         return diagnostics.flatMap(DiagnosticsPort::backups);
+    }
+
+    /** May be called from any thread. */
+    Optional<VirtualIpState> virtualIp() {
+        return diagnostics.flatMap(DiagnosticsPort::virtualIp);
     }
 
     /** As of the last check. */

@@ -187,7 +187,12 @@ final class Situation {
         Map<String, Object> json =
                 DocumentCodec.write(
                         StatusDocument.of(
-                                report(), failsafe, Optional.empty(), List.of(), Optional.empty()));
+                                report(),
+                                failsafe,
+                                Optional.empty(),
+                                List.of(),
+                                Optional.empty(),
+                                Optional.empty()));
         json.remove("matriarch");
         return json;
     }

@@ -41,6 +41,7 @@ interface Member {
   api_url?: string;
   site?: string;
   address?: string;
+  virtual_ip?: string;
   timeline?: number;
   lsn?: string;
   replay_lag?: number;

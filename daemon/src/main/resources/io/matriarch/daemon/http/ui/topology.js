@@ -264,8 +264,9 @@ function baseBackup({ bytes, total, rate, seconds_left, waiting_for }) {
  *
  * @param {Member} member
  */
-function labels({ tags, pending_restart, runs_patroni }) {
+function labels({ tags, virtual_ip, pending_restart, runs_patroni }) {
   const texts = [
+    virtual_ip && `virtual IP ${virtual_ip}`,
     pending_restart && "restart pending",
     runs_patroni && "runs Patroni",
     ...Object.entries(tags).map(([name, value]) => value !== false && tagText(name, value)),

@@ -16,6 +16,7 @@ import io.matriarch.engine.config.dynamic.SettingsWithoutEffect;
 import io.matriarch.engine.config.schema.ConfigSchema;
 import io.matriarch.engine.config.schema.YamlSection;
 import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.config.value.IpLiteral;
 import io.matriarch.engine.config.value.Problem;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Tags;
@@ -285,6 +286,11 @@ final class LocalDocument {
         warnings.addAll(effective.warnings());
         ConfigChange.unwritable(Map.of("postgresql", section.values()))
                 .forEach(name -> warnings.add(ConfigChange.unwritable(name)));
+        if (section.text("virtual_ip").filter(it -> IpLiteral.parse(it).isEmpty()).isPresent()) {
+            throw new ConfigException(
+                    "postgresql.virtual_ip",
+                    section.told("virtual_ip", " must be an IP address without a prefix length"));
+        }
         return effective.config();
     }
 

@@ -29,6 +29,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -111,7 +112,8 @@ public final class Foresight {
                 new Explanation.Succession(
                         List.of(), OptionalLong.empty(), Duration.ZERO, sentence),
                 Reasons.mine(here).silentStore().remedy(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     private Explanation explain(List<RoleChange> journal, DcsDiagnosis dcs) {
@@ -128,7 +130,16 @@ public final class Foresight {
                 prospects,
                 outlook.withoutLeader(prospects),
                 outlook.withoutStore(),
-                new SiteOutlook(here, cluster, problems, dcs.voters()).losses());
+                new SiteOutlook(here, cluster, problems, dcs.voters()).losses(),
+                here.peers().entrySet().stream()
+                        .filter(
+                                it ->
+                                        it.getValue()
+                                                .status()
+                                                .filter(PeerStatus::hasVirtualIp)
+                                                .isPresent())
+                        .map(Map.Entry::getKey)
+                        .toList());
     }
 
     /** Of everybody but the leader. */

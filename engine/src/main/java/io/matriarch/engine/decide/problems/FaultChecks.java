@@ -57,6 +57,9 @@ final class FaultChecks {
             case MEMBER_FILE -> memberFile();
             case DYNAMIC_CONFIG -> dynamicConfig();
             case FAILING_DUTY -> failingDuty();
+            case MISSING_VIRTUAL_IP -> VirtualIpChecks.missing(name);
+            case MISPLACED_VIRTUAL_IP -> VirtualIpChecks.misplaced(name);
+            case STOPPED_VIRTUAL_IP_SERVICE -> VirtualIpChecks.serviceDown(name);
             case SOME_POOLERS -> poolers();
             case ALL_POOLERS -> poolers().critical();
         };

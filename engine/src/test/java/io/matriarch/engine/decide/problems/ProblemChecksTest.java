@@ -671,6 +671,12 @@ class ProblemChecksTest {
                 fault(Fault.Kind.DYNAMIC_CONFIG, "warning member_config_invalid", "edit-config"),
                 fault(Fault.Kind.MEMBER_FILE, "warning member_config_invalid", "reload demo a"),
                 fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
+                fault(Fault.Kind.MISSING_VIRTUAL_IP, "critical virtual_ip_missing", "apply"),
+                fault(Fault.Kind.MISPLACED_VIRTUAL_IP, "critical virtual_ip_misplaced", "restart"),
+                fault(
+                        Fault.Kind.STOPPED_VIRTUAL_IP_SERVICE,
+                        "warning virtual_ip_service_down",
+                        "apply"),
                 fault(Fault.Kind.SOME_POOLERS, "warning pooler_failing", "pgbouncer.ini"),
                 fault(Fault.Kind.ALL_POOLERS, "critical pooler_failing", "pgbouncer.ini"));
     }

@@ -1,0 +1,54 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.generate.KeepalivedService;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** What {@code virtual-ip.sh} has found on a host. */
+record VirtualIpHost(Map<String, String> facts) {
+    static final List<String> SCRIPTS = List.of("virtual-ip.sh");
+
+    /** A route to a network, without a gateway. */
+    private static final Pattern DIRECT =
+            Pattern.compile("(?m)^([\\da-f.:]+)/(\\d+) dev ([\\w.-]+)( |$)");
+
+    String get(String fact) {
+        return facts.getOrDefault(fact, "");
+    }
+
+    boolean has(String fact) {
+        return !get(fact).isEmpty();
+    }
+
+    /** The address that the installed service manages. */
+    Optional<String> installedAddress() {
+        return KeepalivedService.addressIn(get("files"));
+    }
+
+    boolean runs(KeepalivedService service) {
+        return has("running") && get("files").equals(String.join("", service.files()).strip());
+    }
+
+    /** The interface in the smallest network that contains the address. */
+    Optional<String> device() {
+        return DIRECT.matcher(get("routes"))
+                .results()
+                .max(Comparator.comparing(route -> Integer.valueOf(route.group(2))))
+                .map(route -> route.group(3));
+    }
+
+    /** The first addresses of the networks that contain the address. */
+    List<String> networks() {
+        return DIRECT.matcher(get("routes")).results().map(it -> it.group(1)).toList();
+    }
+
+    /**
+     * @param type of a route in the kernel's table of the host's own addresses
+     */
+    boolean hasAddressAs(String type) {
+        return get("own_routes").lines().anyMatch(route -> route.startsWith(type + " "));
+    }
+}

@@ -1,0 +1,141 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.generate.KeepalivedService;
+import io.matriarch.cli.generate.VirtualIp;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Plans {@code virtual_ip}. A member gets the service before it starts, because it can become the
+ * primary in the same run. Pure.
+ *
+ * @param hosts the reachable ones, by their addresses
+ * @param probe the response to an ARP request for the address; without facts if none was sent
+ */
+record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIpHost probe)
+        implements SectionPlanner {
+
+    private Optional<VirtualIp> ip() {
+        return facts.files().cluster().section(VirtualIp.class);
+    }
+
+    private VirtualIpHost on(HostFacts host) {
+        return hosts.getOrDefault(host.address(), new VirtualIpHost(Map.of()));
+    }
+
+    /** Empty for a witness, and for a member in another network. */
+    private Optional<KeepalivedService> service(Node node) {
+        String dataDir = node.wanted().get("postgresql.data_dir");
+        return ip().filter(any -> !node.spec().witness())
+                .flatMap(
+                        ip ->
+                                on(node.host())
+                                        .device()
+                                        .map(it -> new KeepalivedService(ip, it, dataDir)));
+    }
+
+    private boolean manages(VirtualIpHost host) {
+        return ip().flatMap(ip -> host.installedAddress().filter(ip::is)).isPresent();
+    }
+
+    /** The host that checks whether a new address is free. Later, the primary would respond. */
+    Optional<String> prober() {
+        boolean isNew =
+                facts.hosts().noneMatch(it -> it.belongsTo(facts.files()) && manages(on(it)));
+        return facts.nodes().stream()
+                .filter(node -> isNew && service(node).isPresent())
+                .map(node -> node.spec().host())
+                .findFirst();
+    }
+
+    @Override
+    public void check(ApplyPlan plan) {
+        Stream.concat(hosts.values().stream(), Stream.of(probe))
+                .filter(it -> it.has("error"))
+                .forEach(it -> plan.refuse("could not check virtual_ip on %s", it.get("error")));
+        ip().ifPresent(ip -> facts.nodes().forEach(node -> check(ip, node, plan)));
+        if (probe.has("neighbor")) {
+            plan.refuse(
+                    "virtual_ip %s is in use by the device with the MAC address %s; choose a free address, or remove it there",
+                    ip().orElseThrow().host(), probe.get("neighbor"));
+        } else if (probe.has("not_sent")) {
+            plan.warn(
+                    "could not check that %s is free, because the firewall of %s blocks UDP port 9",
+                    probe.get("not_sent"), prober().orElseThrow());
+        }
+    }
+
+    private void check(VirtualIp ip, Node node, ApplyPlan plan) {
+        VirtualIpHost host = on(node.host());
+        String where = "%s (%s)".formatted(node.name(), node.spec().host());
+        if (host.hasAddressAs("local") && !manages(host)) {
+            plan.refuse(
+                    "virtual_ip %s is in use on %s; choose a free address, or remove it there, and from any keepalived of your own",
+                    ip.host(), where);
+        } else if (host.hasAddressAs("broadcast") || host.networks().stream().anyMatch(ip::is)) {
+            plan.refuse(
+                    "virtual_ip %s is the network's own or broadcast address; choose another one",
+                    ip.host());
+        }
+        if (!host.has("finished") || !node.canLead() && service(node).isEmpty()) {
+            return;
+        }
+        if (host.has("missing")) {
+            plan.refuse(
+                    "%s: virtual_ip needs the program %s; install its package",
+                    where, host.get("missing").lines().findFirst().orElseThrow());
+        } else if (host.device().isEmpty()) {
+            plan.refuse(
+                    "%s has no interface in the network of virtual_ip %s; choose an address in the members' network, or give this member the tag nofailover",
+                    where, ip.host());
+        }
+    }
+
+    @Override
+    public void beforeMembers(ApplyPlan plan) {
+        Map<String, KeepalivedService> due = new TreeMap<>();
+        for (Node node : facts.nodes()) {
+            VirtualIpHost host = on(node.host());
+            service(node).filter(it -> !host.runs(it)).ifPresent(it -> due.put(node.name(), it));
+            host.installedAddress()
+                    .filter(old -> ip().filter(ip -> ip.is(old)).isEmpty())
+                    .ifPresent(old -> plan.warn("clients can no longer connect to %s", old));
+        }
+        plan.addFor(
+                nodes -> new VirtualIpSteps.Install(nodes, due),
+                facts.nodes(),
+                node -> due.containsKey(node.name()));
+    }
+
+    /** A host that stays under another name or address keeps its service. */
+    @Override
+    public void beforeRetiring(HostFacts host, ApplyPlan plan) {
+        if (on(host).has("files")
+                && facts.nodes().stream()
+                        .noneMatch(node -> node.host().identity().equals(host.identity()))) {
+            plan.add(new VirtualIpSteps.Remove(List.of(host.address())));
+        }
+    }
+
+    @Override
+    public void afterMembers(ApplyPlan plan) {
+        List<String> unwanted =
+                facts.nodes().stream()
+                        .filter(node -> on(node.host()).has("files") && service(node).isEmpty())
+                        .map(node -> node.spec().host())
+                        .toList();
+        if (!unwanted.isEmpty()) {
+            plan.add(new VirtualIpSteps.Remove(unwanted));
+        }
+        if (ip().isPresent()
+                && plan.changesHosts()
+                && !plan.awaitsRestore
+                && !facts.isStandbyCluster()) {
+            int port = facts.files().cluster().members().get(0).ports().postgres();
+            plan.add(new VirtualIpSteps.Check(ip().get(), port));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.generate.KeepalivedService;
+import io.matriarch.cli.generate.VirtualIp;
+import io.matriarch.cli.maintenance.Poller;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The steps for {@code virtual_ip}. */
+final class VirtualIpSteps {
+    private VirtualIpSteps() {}
+
+    private static Object call(StepRunner runner, String host, String function, List<String> args) {
+        return runner.ssh().call(host, VirtualIpHost.SCRIPTS, function, args);
+    }
+
+    /**
+     * @param services by the names of the nodes
+     */
+    record Install(List<Node> nodes, Map<String, KeepalivedService> services) implements Step {
+        @Override
+        public String title() {
+            return "set up the virtual IP address %s on %s"
+                    .formatted(services.get(nodes.get(0).name()).ip().host(), Step.names(nodes));
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            AtOnce.ask(
+                    nodes,
+                    node -> {
+                        List<String> files = services.get(node.name()).files();
+                        return call(runner, node.spec().host(), "install_virtual_ip", files);
+                    });
+        }
+    }
+
+    record Remove(List<String> hosts) implements Step {
+        @Override
+        public String title() {
+            return "remove the service for the virtual IP address from " + String.join(", ", hosts);
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            AtOnce.ask(hosts, host -> call(runner, host, "remove_virtual_ip", List.of()));
+        }
+    }
+
+    /** Only warns, because the cluster works without the address. */
+    record Check(VirtualIp ip, int port) implements Step {
+        private static final Duration LIMIT = Duration.ofSeconds(10);
+        private static final int CONNECT_MILLIS = 2000;
+
+        @Override
+        public String title() {
+            return "check that this host reaches PostgreSQL at " + ip.host();
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            Poller poller = new Poller(runner.surroundings().nap(), LIMIT);
+            String reason;
+            do {
+                try (Socket socket = new Socket()) {
+                    socket.connect(new InetSocketAddress(ip.address(), port), CONNECT_MILLIS);
+                    return;
+                } catch (IOException e) {
+                    reason = ErrorText.of(e);
+                }
+            } while (poller.next());
+            runner.report(
+                    "Warning: could not connect to %s, port %d: %s. If \"matriarchctl explain\" shows the address on the primary, a firewall blocks it, or the network ignores ARP, as most clouds do."
+                            .formatted(ip.host(), port, reason));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+#!/bin/sh
+# The functions for "virtual_ip" in cluster.yml. They are read after host.sh.
+vip_service=matriarch-virtual-ip
+vip_directory=/etc/$vip_service
+vip_unit=/etc/systemd/system/$vip_service.service
+
+# virtual_ip_facts [ADDRESS]
+virtual_ip_facts() {
+    if [ -e "$vip_unit" ]; then
+        # A missing file makes the text differ, so that the files are installed again.
+        cat "$vip_unit" "$vip_directory/keepalived.conf" "$vip_directory/run" "$vip_directory/data_dir" 2>&1 | fact files
+        if systemctl --quiet is-enabled "$vip_service" && systemctl --quiet is-active "$vip_service"; then
+            echo yes | fact running
+        fi
+    fi
+    [ $# -gt 0 ] || return 0
+    for program in keepalived ip setpriv bash; do
+        command -v "$program" >/dev/null || echo "$program" | fact missing
+    done
+    command -v ip >/dev/null || return 0
+    case $1 in *:*) family=-6 ;; *) family=-4 ;; esac
+    ip -o "$family" route show match "$1" | fact routes
+    ip -o "$family" route show table local match "$1" | fact own_routes
+}
+
+# virtual_ip_neighbor ADDRESS INTERFACE: a datagram to the discard port makes the kernel ask who has the address.
+virtual_ip_neighbor() {
+    ip neighbor flush to "$1" dev "$2"
+    bash -c 'echo >"/dev/udp/$0/9"' "$1" 2>/dev/null || echo "$1" | fact not_sent
+    sleep 1.5
+    ip neighbor show to "$1" dev "$2" | sed -n 's/.*lladdr \([^ ]*\).*/\1/p' | fact neighbor
+}
+
+# install_virtual_ip UNIT KEEPALIVED_CONF SCRIPT DATA_DIR
+install_virtual_ip() {
+    # The old unit knows the old address.
+    [ ! -e "$vip_unit" ] || systemctl stop "$vip_service"
+    umask 022
+    mkdir -p "$vip_directory"
+    printf %s "$2" >"$vip_directory/keepalived.conf"
+    printf %s "$3" >"$vip_directory/run"
+    chmod 755 "$vip_directory/run"
+    printf %s "$4" >"$vip_directory/data_dir"
+    printf %s "$1" >"$vip_unit"
+    sync "$vip_unit" "$vip_directory"/*
+    systemctl daemon-reload
+    systemctl --quiet enable --now "$vip_service"
+    # keepalived writes this file when it has started its VRRP process.
+    for _ in $(seq 100); do
+        [ ! -s "/run/$vip_service/vrrp.pid" ] || return 0
+        sleep 0.2
+    done
+    fail "could not start $vip_service: $(journalctl --unit "$vip_service" --lines 10 --output cat)"
+}
+
+# The unit goes last, because it tells a repeated run that this step is due.
+remove_virtual_ip() {
+    [ -e "$vip_unit" ] || return 0
+    systemctl --quiet disable --now "$vip_service"
+    rm -rf "$vip_directory"
+    rm "$vip_unit"
+    systemctl daemon-reload
+}
