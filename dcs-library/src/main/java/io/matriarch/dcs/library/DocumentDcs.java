@@ -48,6 +48,9 @@ final class DocumentDcs implements Dcs {
 
     private volatile DcsSettings settings;
 
+    /** The lease that this instance was last granted. */
+    private volatile Optional<Lease> granted = Optional.empty();
+
     DocumentDcs(CasStore store, Pause pause, DcsConfig config, DcsListener listener) {
         this.store = store;
         this.config = config;
@@ -81,22 +84,26 @@ final class DocumentDcs implements Dcs {
 
     @Override
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
-        String me = member();
-        return transactions.commit(
-                "acquire the leader lease",
-                UNTIL_ACKNOWLEDGED,
-                deadline,
-                draft -> hold(draft, me, LeaderUpdate.NONE, Refusal.HELD_BY_OTHER));
+        return claim(
+                "acquire the leader lease", LeaderUpdate.NONE, Refusal.HELD_BY_OTHER, deadline);
     }
 
     @Override
     public Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline) {
+        return claim("renew the leader lease", update, Refusal.NOT_MINE, deadline);
+    }
+
+    private Outcome<Lease> claim(
+            String action, LeaderUpdate update, Refusal refusal, Deadline deadline) {
         String me = member();
-        return transactions.commit(
-                "renew the leader lease",
-                UNTIL_ACKNOWLEDGED,
-                deadline,
-                draft -> hold(draft, me, update, Refusal.NOT_MINE));
+        Outcome<Lease> outcome =
+                transactions.commit(
+                        action,
+                        UNTIL_ACKNOWLEDGED,
+                        deadline,
+                        draft -> hold(draft, me, update, refusal));
+        granted = outcome.applied();
+        return outcome;
     }
 
     /** Creates the leader key (L6), renews it, or takes it over from an earlier process (L8). */
@@ -177,9 +184,21 @@ final class DocumentDcs implements Dcs {
                 deadline,
                 draft -> {
                     Optional<Item> leader = draft.get(LEADER).filter(this::isMine);
-                    draft.bind(key, me.value().text(), renewSession(draft, settings.ttl(), leader));
+                    String session =
+                            leader.flatMap(Item::session)
+                                    .filter(any -> leaseOutlastsNextTouch())
+                                    .orElseGet(() -> renewSession(draft, settings.ttl(), leader));
+                    draft.bind(key, me.value().text(), session);
                     return Outcome.done();
                 });
+    }
+
+    /** Then a touch does not renew the leader's session, which would only delay a failover. */
+    private boolean leaseOutlastsNextTouch() {
+        DcsSettings current = settings;
+        long nextTouch =
+                config.ticker().nanos() + current.loopWait().plus(current.retryTimeout()).toNanos();
+        return granted.filter(lease -> lease.validUntil() - nextTouch > 0).isPresent();
     }
 
     @Override

@@ -21,31 +21,34 @@ record Poller(Transactions transactions, ExpiryTimers timers, Pause pause, Ticke
     /** Returns when the instance is closed. */
     void run(Supplier<DcsSettings> settings) {
         Duration wait = INTERVAL;
+        boolean failed = false;
         while (pause.sleep(wait)) {
-            wait = poll(settings.get());
+            DcsSettings current = settings.get();
+            // A dead connection must be noticed and replaced within one loopWait (N4). The new
+            // connection gets more time, because it may need a handshake and a login.
+            Duration timeout = failed ? current.loopWait() : current.loopWait().dividedBy(2);
+            failed = true;
+            try {
+                poll(Deadline.after(ticker, current.retryTimeout()).atMost(timeout));
+                failed = false;
+                wait = timers.untilNextExpiry(INTERVAL);
+            } catch (DcsException e) {
+                // The caller's own requests fail in the same way, and it reports them.
+                LOG.debug(e.getMessage());
+                wait = e instanceof DcsException.Misconfigured ? current.loopWait() : INTERVAL;
+            } catch (RuntimeException e) {
+                LOG.error("could not poll the DCS: {}", ErrorText.of(e), e);
+                wait = current.loopWait();
+            }
         }
     }
 
-    /** Returns the time to wait before the next poll. */
-    private Duration poll(DcsSettings settings) {
-        // A dead connection must be replaced within loopWait (N4).
-        Deadline deadline =
-                Deadline.after(ticker, settings.retryTimeout()).atMost(settings.loopWait());
-        try {
-            // Every transaction ends the expired sessions. A refused one writes nothing else.
-            transactions.commit(
-                    "poll the DCS",
-                    Transactions.Retry.UNTIL_ACKNOWLEDGED,
-                    deadline,
-                    draft -> Outcome.refused(Outcome.Refusal.MISSING, "no change"));
-        } catch (DcsException e) {
-            // The caller's own requests fail in the same way, and it reports them.
-            LOG.debug(e.getMessage());
-            return e instanceof DcsException.Misconfigured ? settings.loopWait() : INTERVAL;
-        } catch (RuntimeException e) {
-            LOG.error("could not poll the DCS: {}", ErrorText.of(e), e);
-            return settings.loopWait();
-        }
-        return timers.untilNextExpiry(INTERVAL);
+    /** Every transaction ends the expired sessions. A refused one writes nothing else. */
+    private void poll(Deadline deadline) {
+        transactions.commit(
+                "poll the DCS",
+                Transactions.Retry.UNTIL_ACKNOWLEDGED,
+                deadline,
+                draft -> Outcome.refused(Outcome.Refusal.MISSING, "no change"));
     }
 }

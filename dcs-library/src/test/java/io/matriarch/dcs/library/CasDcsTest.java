@@ -27,6 +27,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the library promises beyond the contract, and cases that the suite cannot produce. */
 class CasDcsTest {
@@ -78,6 +80,80 @@ class CasDcsTest {
                     .map(Document.Session::ttl)
                     .containsExactly(Duration.ofSeconds(seconds));
         }
+    }
+
+    @Test
+    void aTouchDoesNotDelayTheExpiryOfARecentlyRenewedLease() {
+        MemoryCasStore store = new MemoryCasStore();
+        Dcs holder = open(store, "a");
+        Dcs rival = open(store, "b");
+        acquire(holder);
+        assertThat(acquire(rival).isApplied()).isFalse();
+
+        now += Duration.ofSeconds(5).toNanos();
+        touch(holder, "a");
+        assertThat(rival.read(SCOPE, within(60)).members()).containsOnlyKeys("a");
+
+        now = DcsSettings.defaults().ttl().toNanos();
+        assertThat(acquire(rival).isApplied()).isTrue();
+    }
+
+    /** The lease may end before the next touch, or the member has no lease to renew. */
+    @ParameterizedTest
+    @CsvSource({"15, false", "5, true"})
+    void anyOtherTouchKeepsTheMemberKeyForAWholeTtl(int secondsAfterRenewal, boolean released) {
+        MemoryCasStore store = new MemoryCasStore();
+        Dcs member = open(store, "a");
+        Dcs other = open(store, "b");
+        Lease lease = acquire(member).applied().orElseThrow();
+        if (released) {
+            member.release(lease, Optional.empty(), within(60));
+        }
+        other.read(SCOPE, within(60));
+
+        now += Duration.ofSeconds(secondsAfterRenewal).toNanos();
+        touch(member, "a");
+        other.read(SCOPE, within(60));
+
+        now += DcsSettings.defaults().ttl().toNanos() - 1;
+        touch(other, "b");
+        assertThat(other.read(SCOPE, within(60)).members()).containsOnlyKeys("a", "b");
+    }
+
+    private static void touch(Dcs dcs, String member) {
+        dcs.touch(Opening.replica(member, "{}"), within(60));
+    }
+
+    @Test
+    void thePollerReplacesADeadConnectionWithinOneLoopWait() {
+        long loopWait = DcsSettings.defaults().loopWait().toNanos();
+        AtomicInteger reads = new AtomicInteger();
+        CasStore store =
+                new MemoryCasStore() {
+                    @Override
+                    public Optional<Versioned> read(String key, Deadline deadline)
+                            throws Exception {
+                        if (reads.incrementAndGet() == 1) {
+                            now = deadline.at();
+                            throw new IOException("timed out");
+                        }
+                        return super.read(key, deadline);
+                    }
+                };
+        Pause untilNotified =
+                time -> {
+                    now += hints.get() == 0 ? time.toNanos() : 0;
+                    return hints.get() == 0;
+                };
+
+        new DocumentDcs(
+                        store,
+                        untilNotified,
+                        config("a", () -> now),
+                        hint -> hints.incrementAndGet())
+                .watch();
+
+        assertThat(now).isLessThan(loopWait);
     }
 
     @Test

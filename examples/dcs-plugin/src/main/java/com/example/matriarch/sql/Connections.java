@@ -56,7 +56,11 @@ final class Connections {
             healthy = true;
             return result;
         } finally {
-            idle.push(connection);
+            if (healthy) {
+                idle.push(connection);
+            } else {
+                connection.abort(Runnable::run);
+            }
             // If one connection is broken, the idle ones probably are too.
             if (!healthy || closed) {
                 closeIdle();
