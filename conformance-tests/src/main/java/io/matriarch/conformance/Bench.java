@@ -88,6 +88,7 @@ final class Bench implements AutoCloseable {
     private final Timing timing;
     private final Limits limits;
     private final Evidence evidence;
+    private final KeyLifetimes lifetimes;
     private final CallLog calls;
 
     /** A letter first, as names of Services have it (Kubernetes with Endpoints). */
@@ -109,7 +110,12 @@ final class Bench implements AutoCloseable {
         this.timing = timing;
         this.limits = limits;
         this.evidence = new Evidence(timing.timeout());
-        this.calls = new CallLog(evidence);
+        this.lifetimes = new KeyLifetimes(timing.ttl());
+        this.calls = new CallLog(evidence, lifetimes);
+    }
+
+    KeyLifetimes lifetimes() {
+        return lifetimes;
     }
 
     CallLog calls() {
@@ -264,8 +270,7 @@ final class Bench implements AutoCloseable {
 
     private Client open(DcsProvider plugin, DcsConfig config) {
         Hints hints = new Hints(timing.margin());
-        String name = config.member().orElse("reader");
-        Dcs dcs = calls.recording(name, plugin.open(config, hints));
+        Dcs dcs = calls.recording(config, plugin.open(config, hints));
         Client client = new Client(dcs, config, hints, this);
         synchronized (this) {
             clients.add(client);

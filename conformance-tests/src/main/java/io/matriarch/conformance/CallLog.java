@@ -1,6 +1,8 @@
 package io.matriarch.conformance;
 
+import io.matriarch.conformance.KeyLifetimes.Key;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
@@ -41,16 +43,19 @@ final class CallLog {
             Object result) {}
 
     private final Evidence evidence;
+    private final KeyLifetimes lifetimes;
     private final Deque<Line> lines = new ArrayDeque<>();
     private final long origin = System.nanoTime();
 
-    /** The evidence gets the outcome of each call. */
-    CallLog(Evidence evidence) {
+    /** The evidence and the lifetimes get the outcome of each call. */
+    CallLog(Evidence evidence, KeyLifetimes lifetimes) {
         this.evidence = evidence;
+        this.lifetimes = lifetimes;
     }
 
     /** The same instance, with each call recorded. */
-    Dcs recording(String client, Dcs dcs) {
+    Dcs recording(DcsConfig config, Dcs dcs) {
+        String client = config.member().orElse("reader");
         InvocationHandler handler =
                 (proxy, method, arguments) -> {
                     long start = System.nanoTime();
@@ -63,19 +68,41 @@ final class CallLog {
                         throw e.getCause();
                     } finally {
                         List<Object> given = arguments == null ? List.of() : List.of(arguments);
-                        add(
+                        Line line =
                                 new Line(
                                         client,
                                         method.getName(),
                                         given,
                                         start,
                                         System.nanoTime(),
-                                        result));
+                                        result);
+                        add(line);
+                        trackKeys(line, config.scope(), dcs);
                     }
                 };
         return (Dcs)
                 Proxy.newProxyInstance(
                         Dcs.class.getClassLoader(), new Class<?>[] {Dcs.class}, handler);
+    }
+
+    private void trackKeys(Line call, Scope scope, Dcs dcs) {
+        if (!(call.result instanceof Throwable)) {
+            lifetimes.answered(call.start, call.end);
+        }
+        if (!(call.result instanceof Outcome.Applied<?> applied)) {
+            return;
+        }
+        Key leaderKey = new Key(scope, "the lease of " + call.client);
+        if (applied.value() instanceof Lease lease) {
+            lifetimes.renewed(leaderKey, call.start, lease.validUntil());
+        } else if (call.method.equals("release")) {
+            lifetimes.ended(leaderKey);
+        } else if (call.method.equals("touch")) {
+            lifetimes.renewed(
+                    new Key(scope, "the member key of " + call.client),
+                    call.start,
+                    call.start + dcs.traits().effectiveTtl().toNanos());
+        }
     }
 
     private synchronized void add(Line line) {

@@ -12,9 +12,11 @@ import io.matriarch.conformance.history.Reply;
 import io.matriarch.conformance.history.Step;
 import io.matriarch.conformance.property.RandomPlans;
 import io.matriarch.conformance.report.NotKept;
+import io.matriarch.conformance.report.ReportFiles;
 import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -135,6 +137,7 @@ final class Histories implements Campaign.Observer {
             Campaign.Result result =
                     Campaign.run(size, plans, () -> new RealWorld(bench.another(ttl)), this);
             failures.putAll(result.failures());
+            result.failures().values().forEach(this::save);
             result.calls().forEach((outcome, number) -> calls.merge(outcome, number, Long::sum));
         }
     }
@@ -159,13 +162,27 @@ final class Histories implements Campaign.Observer {
 
     @Override
     public void violated(Failure failure) {
+        save(failure);
         run.progress().print(headline(failure) + "; replay: " + replay.apply(failure.seed()));
         run.provisional(RuleTests.ofHistories(failure.check()), message(failure));
     }
 
     @Override
     public void unconfirmed(Failure failure) {
+        save(failure);
         unconfirmed.put(failure.check(), failure);
+    }
+
+    /** A replay on a real DCS has other timing, so this file may be the only record. */
+    private void save(Failure failure) {
+        ReportFiles.writeFile(
+                historyFile(failure.check()),
+                "%s\n\ntimes in ms since the start of the history:\n%s\n"
+                        .formatted(headline(failure), failure.timeline()));
+    }
+
+    private Path historyFile(HistoryCheck check) {
+        return run.attachment(check.rule() + "-history.txt");
     }
 
     @Override
@@ -205,8 +222,8 @@ final class Histories implements Campaign.Observer {
         assumeTrue(
                 !unconfirmed.containsKey(check),
                 () ->
-                        "not tested: too little evidence: a second run did not confirm that "
-                                + headline(unconfirmed.get(check)));
+                        "not tested: too little evidence: a second run did not confirm that %s; see %s"
+                                .formatted(headline(unconfirmed.get(check)), historyFile(check)));
         assumeTrue(omitted < started, "not tested: no time was left for histories");
         assumeTrue(
                 isJudged(),
@@ -234,6 +251,7 @@ final class Histories implements Campaign.Observer {
                 calls around the violation, in ms since the start of the history:
                 %s
 
+                complete history: %s
                 replay: %s"""
                 .formatted(
                         headline(failure),
@@ -242,6 +260,7 @@ final class Histories implements Campaign.Observer {
                         failure.tries(),
                         Step.timetable(failure.steps(), ttl),
                         failure.excerpt(),
+                        historyFile(failure.check()),
                         replay.apply(failure.seed()));
     }
 

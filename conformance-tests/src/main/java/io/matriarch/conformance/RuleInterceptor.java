@@ -21,16 +21,14 @@ import org.opentest4j.TestAbortedException;
  * Runs the test of a rule. A failure gets the rule's text, and a note if the machine was slow. A
  * test that ends without enough {@link Evidence} is skipped instead of passed.
  *
- * <p>A failure that a slow machine can explain counts only if it recurs twice. The last attempt has
- * longer time limits, so its success is reported as not tested.
+ * <p>A failure that a slow machine or slow calls can explain counts only if it recurs twice. The
+ * last attempt has a longer ttl and longer time limits, so its success is reported as not tested.
  */
 final class RuleInterceptor implements InvocationInterceptor {
-    /**
-     * The tests that have a time limit, or that must finish a step before a short lease expires.
-     */
+    /** The tests that have a time limit. */
     private static final Pattern TIMED =
             Pattern.compile(
-                    "(A\\d|D[145]|L[568]|L1[347]|M2|N[1-46]|R6|S[35])_|L4_aRenewedLease|.*(RanOut|DeadProcess)");
+                    "(A\\d|D[145]|L[568]|L1[347]|M2|N[1-46]|R6|S[35])_|.*(RanOut|DeadProcess)");
 
     private static final int LAST_ATTEMPT = 3;
     private static final Duration LAST_MARGIN = Duration.ofSeconds(3);
@@ -56,17 +54,16 @@ final class RuleInterceptor implements InvocationInterceptor {
         if (run.isAtFirstTest()) {
             suite.bench().warmUp();
         }
-        Optional<AssertionError> doubtful =
-                attempt(test.getName(), suite.bench(), invocation::proceed);
+        Optional<Throwable> doubtful = attempt(test.getName(), suite.bench(), invocation::proceed);
         for (int number = 2; doubtful.isPresent(); number++) {
-            AssertionError failure = doubtful.get();
+            Throwable failure = doubtful.get();
             if (ofHistories || number > LAST_ATTEMPT) {
                 throw failure;
             }
             budget.assumeTimeLeft();
             run.progress()
                     .print(
-                            "%s failed while the machine was slow; repeating it"
+                            "%s failed while the machine or the DCS was slow; repeating it"
                                     .formatted(test.getName()));
             suite.reopenBench(test, number == LAST_ATTEMPT ? LAST_MARGIN : Duration.ZERO);
             doubtful =
@@ -76,14 +73,14 @@ final class RuleInterceptor implements InvocationInterceptor {
                             () -> ReflectionSupport.invokeMethod(test, suite));
             if (doubtful.isEmpty() && number == LAST_ATTEMPT) {
                 throw new TestAbortedException(
-                        "not tested: too little evidence: the machine was slow, and the test passed only with longer time limits",
+                        "not tested: too little evidence: the machine or the DCS was slow, and the test passed only with longer time limits",
                         failure);
             }
         }
     }
 
-    /** Returns a failure that a slow machine can explain, and throws any other. */
-    private static Optional<AssertionError> attempt(String name, Bench bench, Executable test)
+    /** Returns a failure that slowness can explain, and throws any other. */
+    private static Optional<Throwable> attempt(String name, Bench bench, Executable test)
             throws Throwable {
         Pulse pulse = Pulse.shared();
         long start = System.nanoTime();
@@ -93,21 +90,22 @@ final class RuleInterceptor implements InvocationInterceptor {
         try {
             test.execute();
         } catch (NotKept e) {
-            throw timed && e.getMessage().startsWith("the rule is a SHOULD")
-                    ? new NotKept(e.getMessage() + slowness.get())
-                    : e;
+            if (!e.getMessage().startsWith("the rule is a SHOULD")) {
+                throw e;
+            }
+            String expiry = bench.lifetimes().note(pulse.stalls());
+            if (expiry.isEmpty()) {
+                throw timed ? new NotKept(e.getMessage() + slowness.get()) : e;
+            }
+            return Optional.of(new NotKept(e.getMessage() + expiry));
         } catch (TestAbortedException | Histories.Violation e) {
             throw e;
         } catch (RuntimeException | AssertionError e) {
             boolean unanswered =
                     e instanceof DcsException && !(e instanceof DcsException.Misconfigured);
-            // Every test assumes that a lease outlasts a few calls.
-            long halfALease = bench.timing().ttl().toNanos() / 2;
-            long end = System.nanoTime();
-            boolean stoodStill =
-                    pulse.stalls().stream()
-                            .anyMatch(stall -> stall.within(start, end) > halfALease);
-            String note = timed || unanswered || stoodStill ? slowness.get() : "";
+            String note =
+                    (timed || unanswered ? slowness.get() : "")
+                            + bench.lifetimes().note(pulse.stalls());
             AssertionError failure = failure(name, e, note, bench.calls().describe());
             if (note.isEmpty()) {
                 throw failure;

@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 final class Run {
     private static final Map<Class<?>, Run> RUNS = new ConcurrentHashMap<>();
 
+    private final Class<?> testClass;
     private final ProgressLog progress =
             new ProgressLog(ProgressLog.STANDARD_ERROR::println, RuleTests::withUnselected);
     private final Map<String, Map<String, Long>> evidence = new HashMap<>();
@@ -47,10 +48,12 @@ final class Run {
     /** What is under test, as the test class names it. */
     record Subject(String name, Class<?> plugin, Optional<String> storeVersion) {}
 
-    private Run() {}
+    private Run(Class<?> testClass) {
+        this.testClass = testClass;
+    }
 
     static Run of(Class<?> testClass) {
-        return RUNS.computeIfAbsent(testClass, any -> new Run());
+        return RUNS.computeIfAbsent(testClass, Run::new);
     }
 
     synchronized boolean isAtFirstTest() {
@@ -135,6 +138,11 @@ final class Run {
         if (run != null) {
             run.save(true);
         }
+    }
+
+    /** A file beside the report, whose own name is not known before the first test has ended. */
+    Path attachment(String name) {
+        return reportDirectory().resolve(testClass.getSimpleName() + "-" + name);
     }
 
     private static Path reportDirectory() {

@@ -98,7 +98,7 @@ interface SnapshotRules extends Rules {
             Call.read(reader).untilAnswered(bench());
             int before = rounds.writes();
             Optional<Snapshot> snapshot = readStepByStep(reader, link, requests, rounds::next);
-            rounds.assumeNothingExpired();
+
             if (snapshot.isPresent() && rounds.writes() > before) {
                 WriteRounds.assertEntriesOfOneMoment(snapshot.get());
                 if (touches) {

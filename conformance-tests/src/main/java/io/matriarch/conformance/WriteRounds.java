@@ -1,13 +1,12 @@
 package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Lease;
+import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Snapshot;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,6 @@ final class WriteRounds {
     private final AtomicInteger writes = new AtomicInteger();
     private Optional<Lease> held = Optional.empty();
     private int round;
-    private long turned = System.nanoTime();
 
     /** Writes round 0. */
     WriteRounds(Client writer, boolean touches) {
@@ -48,17 +46,15 @@ final class WriteRounds {
         round++;
         put(ORDER.get(0));
         if (held.isPresent()) {
-            boolean released = writer.release(held.get()).isApplied();
-            assumeNothingExpired();
-            assertThat(released).as("the holder's release is applied").isTrue();
+            assertThat(writer.release(held.get()))
+                    .as("the release by the holder")
+                    .isInstanceOf(Outcome.Applied.class);
             held = Optional.empty();
         } else {
             held = Optional.of(writer.take());
         }
         writes.incrementAndGet();
         putRest();
-        assumeNothingExpired();
-        turned = System.nanoTime();
     }
 
     private void putRest() {
@@ -77,16 +73,6 @@ final class WriteRounds {
     /** How many writes have been applied. Thread-safe. */
     int writes() {
         return writes.get();
-    }
-
-    /** Skips the test after a stall in which the lease or the member key may have expired. */
-    void assumeNothingExpired() {
-        Duration took = Duration.ofNanos(System.nanoTime() - turned);
-        assumeTrue(
-                took.compareTo(writer.dcs().traits().effectiveTtl().dividedBy(2)) < 0,
-                () ->
-                        "not tested: too little evidence: a round took longer than half a lease, "
-                                + took);
     }
 
     /** No entry is ahead of one that is written before it, or more than one round behind. */

@@ -67,7 +67,10 @@ class FailureMessageTest {
                         "0 rules passed, 12 passed in part, 1 failed",
                         "| W1 | failed |",
                         "| seed | 1 |")
-                .contains("replay: mvn test ");
+                .contains("replay: mvn test ", "BrokenStoreKit-W1-history.txt");
+        assertThat(Files.readString(reports.resolve("BrokenStoreKit-W1-history.txt")))
+                .startsWith("W1 is violated in the history of seed ")
+                .contains("> ", " is notified", "a/1 is open");
         assertThat(Files.readString(reports.resolve("broken.json")))
                 .contains("{\"rule\": \"W1\", \"verdict\": \"failed\"")
                 .contains("{\"rule\": \"W2\", \"verdict\": \"not run\"");

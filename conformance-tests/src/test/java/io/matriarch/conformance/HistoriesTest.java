@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.history.Action;
 import io.matriarch.conformance.history.Campaign;
+import io.matriarch.conformance.history.Finding;
+import io.matriarch.conformance.history.History;
 import io.matriarch.conformance.history.HistoryCheck;
+import io.matriarch.conformance.history.Player;
 import io.matriarch.conformance.history.Reply;
 import io.matriarch.conformance.property.RandomPlans;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +51,26 @@ class HistoriesTest {
         for (Reply.Result ending : EnumSet.complementOf(EnumSet.of(Reply.Result.BROKEN))) {
             assertThat(result.calls().get(ending)).as("calls %s", ending).isGreaterThan(300);
         }
+    }
+
+    /** A violation counts here even if a second run would not confirm it. */
+    @Test
+    void theReferenceStorePassesOnAMachineThatStalls() {
+        List<String> violations = new ArrayList<>();
+        try (RandomPlans plans = new RandomPlans(FAULTS)) {
+            for (long seed = 1; seed <= 500; seed++) {
+                History history =
+                        Player.play(
+                                plans.apply(seed).plan(),
+                                VirtualWorld.stalling(seed, HistoryFault.NONE));
+                for (HistoryCheck check : HistoryCheck.values()) {
+                    for (Finding finding : check.findings(history)) {
+                        violations.add(check.rule() + ", seed " + seed + ": " + finding.sentence());
+                    }
+                }
+            }
+        }
+        assertThat(violations).isEmpty();
     }
 
     @ParameterizedTest

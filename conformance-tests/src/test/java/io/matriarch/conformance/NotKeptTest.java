@@ -170,21 +170,6 @@ class NotKeptTest {
                         "too little evidence: 0 acquires refused in the last third of a lease");
     }
 
-    /** A lease that ends by itself shows nothing of snapshots. */
-    @Test
-    void aStallAsLongAsALeaseIsNoVerdictOnSnapshots() throws IOException {
-        assertThat(
-                        run(
-                                Peculiarity.A_RELEASE_TAKES_HALF_A_LEASE,
-                                selectMethod(BrokenStoreKit.class, "R1_aSnapshotShowsOneMoment"),
-                                selectMethod(
-                                        BrokenStoreKit.class,
-                                        "R1_memberRecordsAreOfTheSameMoment")))
-                .isEmpty();
-        assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("| R1 | not run | 0 of 3 | ", "a round took longer than half a lease");
-    }
-
     @Test
     void aRecommendationThatIsNotFollowedIsReportedAsNotKept() throws IOException {
         assertThat(

@@ -74,17 +74,6 @@ enum Peculiarity implements Planted {
                                 return outcome;
                             })),
 
-    /** As if the machine stood still: the lease and the member key are close to their expiry. */
-    A_RELEASE_TAKES_HALF_A_LEASE(
-            breaking("R1")
-                    .release(
-                            (sound, lease, lastStatus, deadline) -> {
-                                Outcome<Outcome.Done> outcome =
-                                        sound.dcs().release(lease, lastStatus, deadline);
-                                RealTime.pass(sound.config().settings().ttl().dividedBy(2));
-                                return outcome;
-                            })),
-
     /** Correct: the watch compares snapshots of the watched entries every 300 ms. */
     THE_WATCH_POLLS(breaking("N5").at(Peculiarity::polling)),
 

@@ -7,15 +7,24 @@ import io.matriarch.conformance.report.Verdict;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsProvider;
+import io.matriarch.spi.Deadline;
+import io.matriarch.spi.Lease;
+import io.matriarch.spi.MemberEntry;
+import io.matriarch.spi.Outcome;
+import io.matriarch.spi.Value;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A test that fails while the machine stands still runs again. The stalls here are real. */
+/** A test runs again if a stall or slow calls can explain its failure. The delays are real. */
 @Tag("long")
 class SlowAttemptsTest {
     private static final AtomicInteger FAILURES_LEFT = new AtomicInteger();
@@ -46,6 +55,93 @@ class SlowAttemptsTest {
         }
     }
 
+    /** Correct, but its first call of one kind responds after the lease has expired. */
+    static class SlowSuite extends MemoryConformanceTest {
+        @Override
+        protected DcsProvider provider() {
+            Fault slow =
+                    Fault.breaking("L11")
+                            .client(
+                                    sound ->
+                                            new Wrapped(sound) {
+                                                @Override
+                                                public Outcome<Outcome.Done> release(
+                                                        Lease lease,
+                                                        Optional<Value> lastStatus,
+                                                        Deadline deadline) {
+                                                    return late(
+                                                            super.release(
+                                                                    lease, lastStatus, deadline));
+                                                }
+
+                                                @Override
+                                                public Outcome<Outcome.Done> touch(
+                                                        MemberEntry me, Deadline deadline) {
+                                                    return late(super.touch(me, deadline));
+                                                }
+                                            });
+            return new BrokenProvider("slow", () -> slow, store());
+        }
+
+        private <T> T late(T response) {
+            if (FAILURES_LEFT.getAndDecrement() > 0) {
+                RealTime.pass(ttl().plusMillis(50));
+            }
+            return response;
+        }
+    }
+
+    /** Its first release removes the key of another holder, as after a race. */
+    static class RacySuite extends MemoryConformanceTest {
+        @Override
+        protected Duration ttl() {
+            return Duration.ofMinutes(1);
+        }
+
+        @Override
+        protected DcsProvider provider() {
+            Fault racy =
+                    Fault.breaking("L11")
+                            .release(
+                                    (sound, lease, lastStatus, deadline) -> {
+                                        if (FAILURES_LEFT.getAndDecrement() > 0) {
+                                            RealTime.pass(Duration.ofSeconds(1));
+                                            sound.removeLeader();
+                                        }
+                                        return sound.dcs().release(lease, lastStatus, deadline);
+                                    });
+            return new BrokenProvider("racy", () -> racy, store());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "L11_releaseByAnotherLeavesTheHolder",
+                "M1_touchCreatesAndUpdatesTheOwnRecord",
+                "M3_anUnchangedRecordIsNotWrittenAgain"
+            })
+    void aKeyThatExpiresDuringSlowCallsIsNotBlamed(String test) {
+        TestVerdict result = run(SlowSuite.class, test, 1);
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.PASSED);
+    }
+
+    @Test
+    void aBackendThatIsAlwaysSlowIsNotTested() {
+        TestVerdict result =
+                run(SlowSuite.class, "L11_releaseByAnotherLeavesTheHolder", Integer.MAX_VALUE);
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.NOT_RUN);
+    }
+
+    @Test
+    void aFailureDuringAValidLeaseIsNotRepeated() {
+        TestVerdict result = run(RacySuite.class, "L11_releaseByAnotherLeavesTheHolder", 1);
+
+        assertThat(result.verdict()).isEqualTo(Verdict.FAILED);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "1, PASSED, ''",
@@ -53,13 +149,17 @@ class SlowAttemptsTest {
         "3, FAILED, the machine was slow"
     })
     void theVerdictDependsOnHowOftenItFails(int failures, Verdict verdict, String reason) {
+        TestVerdict result = run(StallingSuite.class, "W3_aCreationIsApplied.*", failures);
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(verdict);
+        assertThat(result.reason()).contains(reason);
+    }
+
+    private TestVerdict run(Class<?> suite, String test, int failures) {
         FAILURES_LEFT.set(failures);
         System.setProperty("conformance.reports", reports.toString());
         try {
-            TestVerdict result = SuiteRun.of(StallingSuite.class, "W3_aCreationIsApplied.*").get(0);
-
-            assertThat(result.verdict()).as(result.reason()).isEqualTo(verdict);
-            assertThat(result.reason()).contains(reason);
+            return SuiteRun.of(suite, test).get(0);
         } finally {
             System.clearProperty("conformance.reports");
         }

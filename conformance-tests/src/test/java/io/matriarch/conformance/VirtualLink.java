@@ -75,7 +75,7 @@ final class VirtualLink {
         }
     }
 
-    private boolean well() {
+    boolean well() {
         return servers.state == Action.MEND && (weather == Action.HEAL || weather == Action.DELAY);
     }
 

@@ -1,7 +1,9 @@
 package io.matriarch.conformance;
 
 import io.matriarch.conformance.history.Lanes;
+import io.matriarch.conformance.history.Stall;
 import io.matriarch.spi.Ticker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +20,11 @@ import java.util.concurrent.Semaphore;
 final class VirtualTime implements Ticker {
     private record Waiting(long until, long tie, Semaphore goOn) {}
 
+    private record Timer(long at, Runnable task) {}
+
+    private final List<Stall> stalls;
+    private final PriorityQueue<Timer> timers =
+            new PriorityQueue<>(Comparator.comparingLong(Timer::at));
     private final Random ties;
     private final PriorityQueue<Waiting> waiting =
             new PriorityQueue<>(
@@ -26,8 +33,39 @@ final class VirtualTime implements Ticker {
     private int absent;
     private boolean together;
 
-    VirtualTime(long seed) {
+    /**
+     * @param stalls times in which nothing runs, in ascending order
+     */
+    VirtualTime(long seed, List<Stall> stalls) {
         this.ties = new Random(seed);
+        this.stalls = stalls;
+    }
+
+    /** The stalls that have ended. */
+    synchronized List<Stall> stalls() {
+        return stalls.stream().filter(stall -> stall.to() <= now).toList();
+    }
+
+    /** Runs a task after a delay, to which the stalls are added. */
+    synchronized void after(Duration delay, Runnable task) {
+        long at = now + delay.toNanos();
+        for (Stall stall : stalls) {
+            at += stall.from() >= now && stall.from() < at ? stall.to() - stall.from() : 0;
+        }
+        timers.add(new Timer(at, task));
+    }
+
+    private void advanceTo(long instant) {
+        long until = instant;
+        for (Stall stall : stalls) {
+            until = stall.from() < until && until < stall.to() ? stall.to() : until;
+        }
+        while (!timers.isEmpty() && timers.peek().at() <= until) {
+            Timer due = timers.remove();
+            now = due.at();
+            due.task().run();
+        }
+        now = Math.max(now, until);
     }
 
     @Override
@@ -44,7 +82,7 @@ final class VirtualTime implements Ticker {
         Waiting me;
         synchronized (this) {
             if (!together) {
-                now = Math.max(now, until);
+                advanceTo(until);
                 return;
             }
             me = new Waiting(Math.max(now, until), ties.nextInt(), new Semaphore(0));
@@ -58,7 +96,7 @@ final class VirtualTime implements Ticker {
     private void wakeNext() {
         if (absent == 0 && !waiting.isEmpty()) {
             Waiting next = waiting.poll();
-            now = Math.max(now, next.until());
+            advanceTo(next.until());
             next.goOn().release();
         }
     }

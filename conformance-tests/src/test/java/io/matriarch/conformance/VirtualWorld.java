@@ -16,9 +16,11 @@ import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 
 /** The reference store with a network, all in virtual time. */
@@ -36,8 +38,28 @@ final class VirtualWorld implements World {
     private final List<VirtualLink> links;
     private final HistoryFault fault;
 
+    private final Duration hintDelay;
+
     VirtualWorld(long seed, HistoryFault fault) {
-        this.time = new VirtualTime(seed);
+        this(new VirtualTime(seed, List.of()), fault, Duration.ZERO);
+    }
+
+    /** Stalls for up to 8 s at random times. Hints take almost as long as the contract allows. */
+    static VirtualWorld stalling(long seed, HistoryFault fault) {
+        Random random = new Random(seed);
+        List<Stall> stalls = new ArrayList<>();
+        long end = 0;
+        for (int i = 0; i < 4; i++) {
+            long start = end + random.nextLong(Duration.ofSeconds(5).toNanos());
+            end = start + random.nextLong(Duration.ofSeconds(8).toNanos());
+            stalls.add(new Stall(start, end));
+        }
+        return new VirtualWorld(new VirtualTime(seed, stalls), fault, Duration.ofMillis(900));
+    }
+
+    private VirtualWorld(VirtualTime time, HistoryFault fault, Duration hintDelay) {
+        this.time = time;
+        this.hintDelay = hintDelay;
         this.store = new MemoryStore(time);
         this.fault = fault;
         this.links =
@@ -78,9 +100,20 @@ final class VirtualWorld implements World {
         DcsConfig config =
                 new DcsConfig(scope(), member, new Section("memory", Map.of()), settings, clock);
         VirtualLink link = links.get(seat);
+        DcsListener delayed =
+                hintDelay.isZero()
+                        ? listener
+                        : hint ->
+                                time.after(
+                                        hintDelay,
+                                        () -> {
+                                            if (link.well()) {
+                                                listener.changed(hint);
+                                            }
+                                        });
         Dcs inner =
                 new MemoryDcsProvider(store)
-                        .open(config, link.through(fault.deafen(listener, time)));
+                        .open(config, link.through(fault.deafen(delayed, time)));
         Dcs sound = new TravellingDcs(inner, link, clock);
         return fault.plant(new HistoryFault.Stage(new Wrapped.Sound(sound, config, store), time));
     }
@@ -96,7 +129,7 @@ final class VirtualWorld implements World {
 
     @Override
     public List<Stall> stalls() {
-        return List.of();
+        return time.stalls();
     }
 
     @Override

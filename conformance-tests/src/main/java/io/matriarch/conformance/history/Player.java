@@ -67,7 +67,7 @@ public final class Player {
         sideBySide(lanes);
         mendAll();
         long healed = recorder.now();
-        recover(healed);
+        recover();
         DcsTraits traits = seats.get(0).traits();
         sideBySide(List.of(() -> seats.forEach(Seat::leave)));
         return recorder.history(began, healed, traits, world.stalls());
@@ -107,8 +107,8 @@ public final class Player {
      * Everybody reads and writes, members touch and renew or acquire; then one writes, all are told
      * of it and read it.
      */
-    private void recover(long healed) {
-        together(seat -> () -> recover(seat, healed));
+    private void recover() {
+        together(seat -> () -> recover(seat));
         Seat writer = seats.get(Step.SEATS - 1);
         Asked written = writer.overwrite();
         if (written.applied()) {
@@ -125,20 +125,19 @@ public final class Player {
                 .allMatch(seat -> recorder.hinted(seat.client(), written.invoked()));
     }
 
-    private void recover(Seat seat, long healed) {
-        long end = healed + world.timing().recovery().toNanos();
-        Duration left = Duration.ofNanos(Math.max(1, end - recorder.now()));
-        until(left, seat::read);
+    private void recover(Seat seat) {
+        Duration patience = world.timing().recovery();
+        until(patience, seat::read);
         if (seat.isMember()) {
-            until(left, seat::touch);
-            Asked renewed = until(left, seat::renew);
+            until(patience, seat::touch);
+            Asked renewed = until(patience, seat::renew);
             if (!renewed.applied()) {
                 // Where nobody holds the lease any more, somebody has to get it.
                 seat.read();
-                until(left, seat::acquire);
+                until(patience, seat::acquire);
             }
         }
-        until(left, seat::overwrite);
+        until(patience, seat::overwrite);
     }
 
     /** Repeats a call until the store answers it. */

@@ -13,4 +13,19 @@ public record Stall(long from, long to) {
     static long excuse(List<Stall> stalls, long from, long to) {
         return 2 * stalls.stream().mapToLong(stall -> stall.within(from, to)).sum();
     }
+
+    /**
+     * The end of a time limit, with the excuse for all stalls up to that end. The excuse can reach
+     * into further stalls, so this repeats until it no longer grows.
+     */
+    static long extend(List<Stall> stalls, long from, long limit) {
+        long end = from + limit;
+        while (true) {
+            long later = from + limit + excuse(stalls, from, end);
+            if (later == end) {
+                return end;
+            }
+            end = later;
+        }
+    }
 }

@@ -18,6 +18,8 @@ record Trial(
         Optional<History> history,
         Optional<Finding> abort,
         Duration took) {
+    private static final String ABORTED = "  none: the history was aborted";
+
     /**
      * An exception that does not come from a client is no verdict on the backend, and is thrown.
      */
@@ -75,8 +77,8 @@ record Trial(
                 upTo(found).plan(),
                 original,
                 attempts,
-                history.map(played -> Excerpt.of(played, found.calls()))
-                        .orElse("  none: the history was aborted"));
+                history.map(played -> Excerpt.of(played, found.calls())).orElse(ABORTED),
+                history.map(played -> Excerpt.complete(played, found.calls())).orElse(ABORTED));
     }
 
     /** The plan without the steps that were due after the calls of a violation had ended. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What the history tells of hints. */
 final class WatchChecks {
@@ -31,7 +32,7 @@ final class WatchChecks {
                                     .filter(read::isBefore)
                                     .filter(call -> !succeedsItself(call, client, history))
                                     .filter(call -> isLost(call, client, history))
-                                    .map(call -> finding(call, client))
+                                    .map(call -> finding(call, client, history))
                                     .forEach(findings::add));
         }
         return findings;
@@ -132,37 +133,62 @@ final class WatchChecks {
     }
 
     private static boolean isLost(Asked change, Lifetime client, History history) {
-        Optional<Long> latest = latestHint(change, client, history);
-        if (latest.isEmpty()) {
-            return false;
-        }
-        long end = latest.get() + history.excuse(change.invoked(), latest.get());
-        if (end - Math.min(client.closed(), history.ended()) > 0) {
-            return false;
-        }
-        return history.hints().stream()
-                .filter(hint -> hint.client().equals(client.client()))
-                .noneMatch(hint -> hint.at() - change.invoked() >= 0 && hint.at() - end <= 0);
+        return latestHint(change, client, history)
+                .filter(end -> end - Math.min(client.closed(), history.ended()) <= 0)
+                .filter(
+                        end ->
+                                history.hints().stream()
+                                        .filter(hint -> hint.client().equals(client.client()))
+                                        .noneMatch(
+                                                hint ->
+                                                        hint.at() - change.invoked() >= 0
+                                                                && hint.at() - end <= 0))
+                .isPresent();
     }
 
-    /** By when the client has to know; empty if its link never was well for long enough. */
+    /** When the hint is due; empty if the client's link was never healthy for long enough. */
     private static Optional<Long> latestHint(Asked change, Lifetime client, History history) {
         long mending = history.timing().mending().toNanos();
+        List<Stall> delays = delays(history);
+        // A long delay can make the watch time out, just as a fault of the link does.
+        boolean delayed =
+                delays.stream()
+                        .anyMatch(
+                                delay ->
+                                        delay.within(change.invoked() - mending, change.invoked())
+                                                > Timing.GRACE.toNanos());
         for (Interval calm : history.calm(client.seat())) {
-            boolean wellBefore = calm.from() + mending - change.invoked() < 0;
-            long bound = wellBefore ? Timing.PROMPT.toNanos() : mending;
+            boolean watching = !delayed && calm.from() + mending - change.invoked() < 0;
             long from = Math.max(calm.from(), change.completed());
+            long due = Stall.extend(delays, from, watching ? Timing.PROMPT.toNanos() : mending);
             for (Asked call : unanswered(client, history)) {
-                if (call.completed() - from > 0 && call.invoked() - (from + bound) < 0) {
+                if (call.completed() - from > 0 && call.invoked() - due < 0) {
                     from = call.completed();
-                    bound = mending;
+                    due = Stall.extend(delays, from, mending);
                 }
             }
-            if (calm.to() - from >= bound) {
-                return Optional.of(from + bound);
+            if (calm.to() - due >= 0) {
+                return Optional.of(due);
             }
         }
         return Optional.empty();
+    }
+
+    /** The stalls of this process, and the slow responses that show a stall of the DCS. */
+    private static List<Stall> delays(History history) {
+        Stream<Stall> slowResponses =
+                history.calls().stream()
+                        .filter(
+                                call ->
+                                        call.answered()
+                                                && call.completed() - call.invoked()
+                                                        > Timing.GRACE.toNanos())
+                        .filter(
+                                call ->
+                                        history.calm(call.seat()).stream()
+                                                .anyMatch(calm -> calm.contains(call)))
+                        .map(call -> new Stall(call.invoked(), call.completed()));
+        return Stream.concat(history.stalls().stream(), slowResponses).toList();
     }
 
     /**
@@ -179,12 +205,13 @@ final class WatchChecks {
                 .toList();
     }
 
-    private static Finding finding(Asked change, Lifetime client) {
+    private static Finding finding(Asked change, Lifetime client, History history) {
+        long due = latestHint(change, client, history).orElseThrow();
         return new Finding(
-                client.client()
-                        + " was not notified of a change, although its link was healthy for up to "
-                        + Duration.ofNanos(client.closed() - change.completed()).toMillis()
-                        + " ms afterwards",
+                "%s was not notified of a change within %d ms, although its link was healthy for long enough"
+                        .formatted(
+                                client.client(),
+                                Duration.ofNanos(due - change.completed()).toMillis()),
                 List.of(change));
     }
 }

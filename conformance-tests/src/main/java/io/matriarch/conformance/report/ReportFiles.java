@@ -19,19 +19,23 @@ public final class ReportFiles {
      * @throws UncheckedIOException if the folder cannot be written
      */
     public static synchronized void write(Path folder, RunReport report) {
-        try {
-            Files.createDirectories(folder);
-            replace(folder.resolve(report.name() + ".json"), json(report));
-            replace(folder.resolve(report.name() + ".md"), markdown(report));
-        } catch (IOException e) {
-            throw new UncheckedIOException("could not write the report to " + folder, e);
-        }
+        writeFile(folder.resolve(report.name() + ".json"), json(report));
+        writeFile(folder.resolve(report.name() + ".md"), markdown(report));
     }
 
-    /** A process that is killed meanwhile leaves a complete file. */
-    private static void replace(Path file, String text) throws IOException {
+    /**
+     * Writes one file of a report. A process that is killed meanwhile leaves a complete file.
+     *
+     * @throws UncheckedIOException if the file cannot be written
+     */
+    public static synchronized void writeFile(Path file, String text) {
         Path next = file.resolveSibling(file.getFileName() + "." + ProcessHandle.current().pid());
-        Files.move(Files.writeString(next, text), file, StandardCopyOption.ATOMIC_MOVE);
+        try {
+            Files.createDirectories(file.toAbsolutePath().getParent());
+            Files.move(Files.writeString(next, text), file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException("could not write the report to " + file, e);
+        }
     }
 
     static String json(RunReport report) {

@@ -82,6 +82,30 @@ class WatchChecksTest {
         assertThat(untoldBy(seconds(7))).containsExactly("c/1");
     }
 
+    @Test
+    void aSlowResponseToAnotherClientExtendsTheTimeLimit() {
+        acquired("b/1", B, 1);
+        reads("b");
+        acquired("c/1", C, 2);
+        assertThat(untoldBy(seconds(5))).containsExactly("c/1");
+
+        Reply applied = Reply.without(Reply.Result.APPLIED, "");
+        calls.add(
+                new Asked(
+                        calls.size(),
+                        "b/1",
+                        B,
+                        Action.TOUCH,
+                        Optional.empty(),
+                        seconds(3),
+                        seconds(4),
+                        seconds(5),
+                        applied));
+
+        assertThat(untoldBy(seconds(5))).isEmpty();
+        assertThat(untoldBy(seconds(7))).containsExactly("c/1");
+    }
+
     private List<String> untold() {
         return untoldBy(seconds(60));
     }
