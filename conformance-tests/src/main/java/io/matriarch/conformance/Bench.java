@@ -58,6 +58,10 @@ final class Bench implements AutoCloseable {
             return settings(ttl);
         }
 
+        DcsSettings withLongTtl() {
+            return settings(ttl.plusSeconds(20));
+        }
+
         DcsSettings settings(Duration otherTtl) {
             return new DcsSettings(otherTtl, loopWait, callLimit());
         }
@@ -242,7 +246,11 @@ final class Bench implements AutoCloseable {
 
     /** A member whose lease and key outlast a test without a renewal, also on a busy machine. */
     Client memberWithLongTtl(String name) {
-        return member(name, scope(), timing.settings(timing.ttl().plusSeconds(20)));
+        return member(name, scope(), timing.withLongTtl());
+    }
+
+    Client memberWithLongTtl(String name, Link link) {
+        return open(Optional.of(name), scope(), link.section(), timing.withLongTtl());
     }
 
     /** A read-only client of {@link #scope()}. */

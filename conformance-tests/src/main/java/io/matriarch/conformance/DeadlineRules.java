@@ -11,8 +11,7 @@ import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Ticker;
 import io.matriarch.spi.Version;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** D: a call ends by its deadline, and what it sent does no harm afterwards. */
@@ -116,9 +115,7 @@ interface DeadlineRules extends Rules {
         RealTime.pass(bench().timing().shortTimeout());
         client.close();
         Client next = bench().member("b");
-        boolean free =
-                RealTime.await(Leases.bound(next, bench()), () -> next.acquire().isApplied());
-        assertThat(free).as("the lease is free within the expiry bound").isTrue();
+        Leases.takenBy(next, Leases.bound(next, bench()));
     }
 
     /** A release that lands late must not end a lease that was proven again since. */
@@ -191,35 +188,35 @@ interface DeadlineRules extends Rules {
      * a client that knows nothing any more. The lease may have ended meanwhile.
      */
     private void assertSucceedsAgain(Client client) {
-        Duration bound = bench().timing().timeout().multipliedBy(2);
-        long end = System.nanoTime() + bound.toNanos();
-        Call look = new Call("read", client::read);
-        assertSucceeds("read", bound, end, () -> applied(look));
-        assertSucceeds(
-                "write",
-                bound,
-                end,
-                () -> applied(Call.write(client, EntryKind.CONFIG, "again", Guard.any())));
-        assertSucceeds("touch", bound, end, () -> applied(Call.touch(client, "{}")));
-        assertSucceeds(
-                "renew or acquire",
-                bound,
-                end,
-                () ->
-                        applied(look)
-                                && (applied(Call.renew(client)) || applied(Call.acquire(client))));
+        Deadline end = Deadline.after(Ticker.system(), bench().timing().timeout().multipliedBy(2));
+        Call read = new Call("read", client::read);
+        Call claim =
+                new Call(
+                        "renew or acquire",
+                        deadline -> {
+                            client.read(deadline);
+                            Ending renewal = Call.renew(client).by(bench().shortly());
+                            return renewal.applied()
+                                    ? renewal.answer().orElseThrow()
+                                    : Call.acquire(client).made().apply(bench().shortly());
+                        });
+        for (Call call :
+                List.of(
+                        read,
+                        Call.write(client, EntryKind.CONFIG, "again", Guard.any()),
+                        Call.touch(client, "{}"),
+                        claim)) {
+            Expect.within(
+                    end.remaining(),
+                    "after recovery, " + call.name() + " is applied",
+                    () -> call.by(bench().shortly()),
+                    this::succeeded);
+        }
     }
 
-    private static void assertSucceeds(
-            String call, Duration bound, long end, BooleanSupplier tried) {
-        assertThat(RealTime.await(Duration.ofNanos(end - System.nanoTime()), tried))
-                .as("%s is applied within %s of recovery", call, bound)
-                .isTrue();
-    }
-
-    private boolean applied(Call call) {
-        Optional<Object> answer = call.by(bench().shortly()).answer();
-        return answer.filter(given -> !(given instanceof Outcome.Refused) || isUnknown(given))
+    private boolean succeeded(Ending ending) {
+        return ending.answer()
+                .filter(given -> !(given instanceof Outcome.Refused) || isUnknown(given))
                 .isPresent();
     }
 

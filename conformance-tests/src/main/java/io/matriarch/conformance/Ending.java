@@ -33,6 +33,13 @@ record Ending(
                 || thrown.filter(DcsException.OutcomeUnknown.class::isInstance).isPresent();
     }
 
+    /** Throws what the call has thrown, if anything. */
+    void rethrow() {
+        if (thrown.isPresent()) {
+            throw thrown.get();
+        }
+    }
+
     /** Whether it ended in one of the ways that the contract knows. */
     boolean known() {
         return thrown.isEmpty() || thrown.get() instanceof DcsException;

@@ -1,6 +1,7 @@
 package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
@@ -86,9 +87,11 @@ interface LateRequestRules extends Rules {
                             late.loseReply(
                                     guardedWrite(late),
                                     () -> applied.set(config(late).equals("late")));
-                    assertThat(applied.get() && (ending.refused() || ending.notApplied()))
-                            .as("the DCS applied the request, but %s", ending)
-                            .isFalse();
+                    if (applied.get() && (ending.refused() || ending.notApplied())) {
+                        fail(
+                                "the DCS applied the request, so expected applied or OutcomeUnknown, but %s",
+                                ending);
+                    }
                     return applied.get();
                 });
     }

@@ -1,6 +1,7 @@
 package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.Lease;
@@ -97,9 +98,7 @@ interface LeaseEndRules extends Rules {
         while (System.nanoTime() - end < 0) {
             RealTime.pass(ttl(holder).dividedBy(4));
             // Before the renewal, which would create an expired leader key again.
-            assertThat(rival.acquire().isApplied())
-                    .as("lease acquired by another member")
-                    .isFalse();
+            Expect.refused("an acquire by another member", rival.acquire());
             Lease renewed = holder.prolong();
             assertThat(renewed.validUntil() - lease.validUntil())
                     .as("expiry postponed by the renewal")
@@ -113,7 +112,7 @@ interface LeaseEndRules extends Rules {
     default void L6_renewAfterTheEndIsAppliedIfNobodyTookIt() {
         Client holder = bench().member("a");
         holder.take();
-        awaitFree(bench().reader(), Leases.bound(holder, bench()));
+        Leases.awaitExpiry(bench().reader(), Leases.bound(holder, bench()));
         holder.prolong();
         assertThat(holder.leader()).contains("a");
     }
@@ -125,9 +124,28 @@ interface LeaseEndRules extends Rules {
         Client next = bench().member("b");
         holder.take();
         Leases.takenBy(next, Leases.bound(holder, bench()));
-        assertThat(holder.renew().isApplied()).as("lease renewed by the former holder").isFalse();
+        Expect.refused("a renewal by the former holder", holder.renew());
         assertThat(next.leader()).contains("b");
         next.prolong();
+    }
+
+    @Test
+    @SlowRule
+    default void L11_aReleaseAfterTheExpiryLeavesTheNextHolder() {
+        Client former = bench().member("a");
+        Client next = connected(bench().memberWithLongTtl("b"));
+        Lease expired = former.take();
+        // That the lease expires in time is rule L13.
+        boolean taken =
+                RealTime.await(Leases.bound(former, bench()), () -> next.acquire().isApplied());
+        boolean answered = false;
+        if (taken) {
+            answered = Call.release(former, expired).untilAnswered(bench()).answer().isPresent();
+            assertThat(next.leader())
+                    .as("the leader after the former holder's release")
+                    .contains("b");
+        }
+        bench().evidence().add("releases of an expired lease", answered ? 1 : 0, 1);
     }
 
     /** A process restarts under its name while a third member waits for the lease. */
@@ -141,9 +159,8 @@ interface LeaseEndRules extends Rules {
         AtomicInteger refusals = new AtomicInteger();
         RealTime.meanwhile(
                 () -> {
-                    assertThat(rival.acquire().isApplied())
-                            .as("lease acquired by another member during the takeover")
-                            .isFalse();
+                    Expect.refused(
+                            "an acquire by another member during the takeover", rival.acquire());
                     refusals.incrementAndGet();
                 },
                 () -> {
@@ -167,7 +184,7 @@ interface LeaseEndRules extends Rules {
         Client holder = bench().member("a");
         Client next = bench().member("b");
         Lease first = holder.take();
-        awaitFree(next, Leases.bound(holder, bench()));
+        Leases.awaitExpiry(next, Leases.bound(holder, bench()));
         assertThat(next.take().epoch())
                 .as("the epoch of the next holder")
                 .isGreaterThan(first.epoch());
@@ -184,13 +201,17 @@ interface LeaseEndRules extends Rules {
         while (System.nanoTime() - lease.validUntil() < 0) {
             boolean present = reader.leader().isPresent();
             boolean early = System.nanoTime() - lease.validUntil() < 0;
-            assertThat(present || !early).as("the leader key exists until validUntil").isTrue();
+            if (early && !present) {
+                fail(
+                        "expected that the leader key exists until validUntil, but it was missing %d ms earlier",
+                        Duration.ofNanos(lease.validUntil() - System.nanoTime()).toMillis());
+            }
             snapshots += early ? 1 : 0;
             RealTime.pass(Duration.ofMillis(10));
         }
         bench().evidence().add("snapshots during a valid lease", snapshots, 3);
         long left = sentBefore + Leases.bound(holder, bench()).toNanos() - System.nanoTime();
-        awaitFree(reader, Duration.ofNanos(left));
+        Leases.awaitExpiry(reader, Duration.ofNanos(left));
     }
 
     /** The daemon of a hung primary stops renewing and touching, but keeps reading. */
@@ -221,13 +242,6 @@ interface LeaseEndRules extends Rules {
     private static Client connected(Client client) {
         client.read();
         return client;
-    }
-
-    private static void awaitFree(Client reader, Duration patience) {
-        boolean free = RealTime.await(patience, () -> reader.leader().isEmpty());
-        assertThat(free)
-                .as("the leader key has expired after the ttl and the slack of the backend")
-                .isTrue();
     }
 
     private static Duration ttl(Client client) {

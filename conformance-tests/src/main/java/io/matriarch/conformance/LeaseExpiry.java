@@ -1,8 +1,8 @@
 package io.matriarch.conformance;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.Lease;
+import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
 
@@ -29,14 +29,14 @@ public record LeaseExpiry(Dcs holder, Dcs rival, Duration slack) {
 
     private boolean isPreventedBy(Runnable activity) {
         touch();
-        assertThat(acquires(holder)).as("the holder acquires the lease").isTrue();
+        Expect.applied("the acquire of the holder", acquire(holder));
         // On some DCSs a member counts the ttl from the moment at which it first saw the lease.
         read(rival);
         long bound = System.nanoTime() + holder.traits().effectiveTtl().plus(slack).toNanos();
         while (true) {
             boolean overdue = System.nanoTime() - bound >= 0;
             activity.run();
-            if (acquires(rival)) {
+            if (acquire(rival).isApplied()) {
                 rival.purge(Opening.within(TIMEOUT_SECONDS));
                 return false;
             }
@@ -51,8 +51,8 @@ public record LeaseExpiry(Dcs holder, Dcs rival, Duration slack) {
         holder.touch(Opening.replica("a", "{}"), Opening.within(TIMEOUT_SECONDS));
     }
 
-    private static boolean acquires(Dcs member) {
-        return member.acquire(read(member), Opening.within(TIMEOUT_SECONDS)).isApplied();
+    private static Outcome<Lease> acquire(Dcs member) {
+        return member.acquire(read(member), Opening.within(TIMEOUT_SECONDS));
     }
 
     private static Snapshot read(Dcs member) {

@@ -130,6 +130,18 @@ interface LeaseRules extends Rules {
                         + " characters, and the test needs one that it rejects");
     }
 
+    /** After a restart, the daemon reads before it renews. */
+    @Test
+    default void L8_aNewProcessThatOnlyReadsLeavesTheLeaderKey() {
+        Client reader = bench().reader();
+        reader.read();
+        bench().member("a").take();
+
+        bench().member("a").read();
+
+        assertThat(reader.leader()).as("the leader after the new process has read").contains("a");
+    }
+
     @Test
     default void L9_theEpochGrowsWithEachHolder() {
         Client a = bench().member("a");
@@ -212,7 +224,7 @@ interface LeaseRules extends Rules {
         Lease lease = a.take();
         a.release(lease);
         b.take();
-        assertThat(a.release(lease).isApplied()).as("reported as released").isFalse();
+        Expect.refused("the repeated release", a.release(lease));
         assertThat(b.leader()).contains("b");
     }
 
@@ -226,6 +238,31 @@ interface LeaseRules extends Rules {
         b.release(held);
         assertThat(a.leader()).contains("a");
         a.prolong();
+    }
+
+    @Test
+    @SlowRule
+    default void L19_aReleaseAfterAFailedRenewalIsApplied() {
+        Link link = bench().link();
+        Client holder = bench().memberWithLongTtl("a", link);
+        Lease lease = holder.take();
+        link.dropReplies();
+        Ending renewal = Call.renew(holder).by(bench().shortly());
+        link.heal();
+        Call.read(holder).untilAnswered(bench());
+
+        Ending release = Call.release(holder, lease).by(bench().soon());
+
+        if (release.refused() && bench().reader().leader().isPresent()) {
+            throw new NotKept(
+                    "the rule is a SHOULD: after a renewal without a reply, the leader key stayed and "
+                            + release);
+        }
+        bench().evidence()
+                .add(
+                        "releases after a failed renewal",
+                        renewal.noAnswer() && release.answer().isPresent() ? 1 : 0,
+                        1);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.matriarch.conformance;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.matriarch.spi.Lease;
@@ -50,7 +49,16 @@ final class Leases {
 
     /** Waits until the rival has the lease. */
     static void takenBy(Client rival, Duration patience) {
-        boolean taken = RealTime.await(patience, () -> rival.acquire().isApplied());
-        assertThat(taken).as("%s acquires the lease within %s", rival.name(), patience).isTrue();
+        Expect.within(
+                patience, rival.name() + " acquires the lease", rival::acquire, Outcome::isApplied);
+    }
+
+    /** Waits until the leader key has expired. */
+    static void awaitExpiry(Client reader, Duration patience) {
+        Expect.within(
+                patience,
+                "the leader key expires",
+                () -> reader.leader().map(holder -> holder + " is the leader").orElse(""),
+                String::isEmpty);
     }
 }

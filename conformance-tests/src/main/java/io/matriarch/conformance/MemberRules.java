@@ -1,6 +1,7 @@
 package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.conformance.report.NotKept;
@@ -95,9 +96,13 @@ interface MemberRules extends Rules {
                     "declared: a member key may outlive its process, and it did; the leader key"
                             + " expired in time");
         }
-        assertThat(gone)
-                .as("leader key and member key removed within the expiry bound: %s", reader.seen())
-                .isTrue();
+        if (!gone) {
+            fail(
+                    "expected that both keys are removed within the expiry bound of %d ms, but the leader is %s and the members are %s",
+                    Leases.bound(a, bench()).toMillis(),
+                    reader.seen().leader().orElse("missing"),
+                    reader.seen().members().keySet());
+        }
     }
 
     @Test

@@ -79,10 +79,12 @@ interface OutcomeRules extends Rules {
                                     link.heal();
                                 });
         assertThat(ending).matches(end -> end.applied() || end.noAnswer(), "not refused");
-        // A client that reads before it writes may have lost the reply to that read.
-        assertThat(direct.read(EntryKind.CONFIG).orElseThrow().text())
-                .as("the entry after %s", ending)
-                .isEqualTo(ending.notApplied() ? "0" : "1");
+        // After an unknown outcome, the entry may have either text.
+        if (ending.applied() || ending.notApplied()) {
+            assertThat(direct.read(EntryKind.CONFIG).orElseThrow().text())
+                    .as("the entry after %s", ending)
+                    .isEqualTo(ending.applied() ? "1" : "0");
+        }
     }
 
     /** Fails for a plug-in, or a client library, that repeats a write behind the caller's back. */
@@ -108,7 +110,7 @@ interface OutcomeRules extends Rules {
                                     RealTime.pass(bench().timing().shortTimeout().dividedBy(2));
                                     link.heal();
                                 });
-        assertThat(ending.refused()).as("an unguarded write is refused: %s", ending).isFalse();
+        assertThat(ending).matches(end -> !end.refused(), "not refused, because it has no guard");
         if (!arrived.get()) {
             // The client needs the reply to an earlier request before it writes.
             LateRequest.forEachPosition(bench(), this::isNotAppliedTwice);
@@ -152,7 +154,8 @@ interface OutcomeRules extends Rules {
         Version before = direct.put(EntryKind.CONFIG, "0");
         Client client = bench().member("a", link);
         client.read();
-        assertThat(direct.delete(EntryKind.CONFIG, Guard.version(before)).isApplied()).isTrue();
+        Expect.applied(
+                "the first deletion", direct.delete(EntryKind.CONFIG, Guard.version(before)));
         link.dropReplies();
         Ending ending =
                 Call.delete(client, EntryKind.CONFIG, Guard.version(before))
@@ -164,7 +167,10 @@ interface OutcomeRules extends Rules {
                                     RealTime.pass(bench().timing().shortTimeout());
                                     link.heal();
                                 });
-        assertThat(ending.applied()).as("deletion by another client reported as applied").isFalse();
+        assertThat(ending)
+                .matches(
+                        end -> !end.applied(),
+                        "not reported as applied, because another client has deleted the entry");
     }
 
     private boolean arrives(Client reader, String text) {
@@ -199,7 +205,7 @@ interface OutcomeRules extends Rules {
         link.dropReplies();
         Call.touch(client, "{}").by(bench().shortly());
         link.heal();
-        assertThat(client.touch("{}").isApplied()).as("the touch is applied").isTrue();
+        Expect.applied("the repeated touch", client.touch("{}"));
         assertThat(client.read().members().get("a").text()).isEqualTo("{}");
     }
 
@@ -215,8 +221,7 @@ interface OutcomeRules extends Rules {
         // A release that reads first gets no further: then the record ends with the lease. Where
         // each attempt to connect is a sign of life, that is a ttl after the client gave it up.
         Duration patience = bench().timing().timeout().plus(bench().timing().ttl().multipliedBy(3));
-        boolean gone = RealTime.await(patience, () -> next.leader().isEmpty());
-        assertThat(gone).as("the leader key is removed").isTrue();
+        Leases.awaitExpiry(next, patience);
         link.heal();
         // On a broken connection, the repeated release would never reach the DCS.
         Call.read(client).untilAnswered(bench());

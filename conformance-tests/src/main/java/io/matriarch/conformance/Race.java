@@ -46,11 +46,7 @@ record Race(int winner, Ending won, boolean overlapped) {
                     });
         }
         List<Ending> endings = RealTime.together(runs);
-        for (Ending ending : endings) {
-            if (ending.thrown().isPresent()) {
-                throw ending.thrown().get();
-            }
-        }
+        endings.forEach(Ending::rethrow);
         assertThat(endings)
                 .filteredOn(Ending::applied)
                 .as("applied calls of %s", endings)

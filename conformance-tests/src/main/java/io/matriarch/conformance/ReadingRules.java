@@ -122,7 +122,7 @@ interface ReadingRules extends Rules {
     default void R4_scopesWithACommonPrefixAreApart() {
         List<String> names = List.of("bat", "batman", "batman2", "batman-2");
         // Nothing renews these leases, so they must outlast the test on a busy machine.
-        DcsSettings settings = bench().timing().settings(bench().timing().ttl().plusSeconds(20));
+        DcsSettings settings = bench().timing().withLongTtl();
         Client reader = bench().reader();
         reader.read();
         for (String name : names) {
@@ -140,9 +140,11 @@ interface ReadingRules extends Rules {
         bench().member("purger", bench().scope("batman")).dcs().purge(bench().soon());
         for (String name : names) {
             Snapshot snapshot = reader.dcs().read(bench().scope(name), bench().soon());
-            assertThat(snapshot.entries().isEmpty())
-                    .as("scope %s is empty after a purge of scope batman", name)
-                    .isEqualTo(name.equals("batman"));
+            assertThat(snapshot.entries().keySet())
+                    .as("the entries of scope %s after a purge of scope batman", name)
+                    .matches(
+                            kinds -> kinds.isEmpty() == name.equals("batman"),
+                            name.equals("batman") ? "empty" : "not empty");
         }
     }
 

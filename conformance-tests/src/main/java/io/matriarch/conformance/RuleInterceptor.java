@@ -28,7 +28,7 @@ final class RuleInterceptor implements InvocationInterceptor {
     /** The tests that have a time limit. */
     private static final Pattern TIMED =
             Pattern.compile(
-                    "(A\\d|D[145]|L[568]|L1[347]|M2|N[1-46]|R6|S[35])_|.*(RanOut|DeadProcess)");
+                    "(A\\d|D[145]|L[568]|L1[347]|M2|N[1-46]|R6|S[35])_|S1_theWatch|.*(RanOut|DeadProcess)");
 
     private static final int LAST_ATTEMPT = 3;
     private static final Duration LAST_MARGIN = Duration.ofSeconds(3);

@@ -2,6 +2,7 @@ package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.conformance.StoreControl.Ability;
@@ -35,7 +36,7 @@ interface SessionRules extends Rules {
         assumeTrue(lost.isPresent(), "not tested: the DCS does not expose sessions");
         control.endSession(lost.get());
         a.prolong();
-        assertThat(a.touch("{}").isApplied()).as("the touch is applied").isTrue();
+        Expect.applied("the touch", a.touch("{}"));
         Optional<String> leader = a.read(EntryKind.LEADER).orElseThrow().session();
         Optional<String> member = a.seen().members().get("a").session();
         assertThat(leader)
@@ -54,7 +55,7 @@ interface SessionRules extends Rules {
         Optional<String> lost = a.read().members().get("a").session();
         assumeTrue(lost.isPresent(), "not tested: the DCS does not expose sessions");
         control.endSession(lost.get());
-        assertThat(a.touch("{}").isApplied()).as("the touch is applied").isTrue();
+        Expect.applied("the touch", a.touch("{}"));
         assertThat(a.read().members()).containsKey("a");
     }
 
@@ -100,9 +101,7 @@ interface SessionRules extends Rules {
         int attempts =
                 RealTime.meanwhile(
                         () -> {
-                            assertThat(rival.acquire().isApplied())
-                                    .as("lease acquired by another member")
-                                    .isFalse();
+                            Expect.refused("an acquire by another member", rival.acquire());
                             assertThat(rival.seen().members()).as("members").containsKey("a");
                         },
                         () -> {
@@ -265,9 +264,9 @@ interface SessionRules extends Rules {
                         || bench().memberRecordsEarlier()
                         || !traits.linearizableReads()
                         || !traits.effectiveTtl().equals(bench().timing().ttl());
-        assertThat(weak && traits.note().isBlank())
-                .as("a weakness is declared but the note is empty: %s", traits)
-                .isFalse();
+        if (weak && traits.note().isBlank()) {
+            fail("expected a note about the declared weakness, but the note is empty: %s", traits);
+        }
     }
 
     @Test

@@ -41,11 +41,7 @@ interface ThreadingRules extends Rules {
                             calls.stream()
                                     .<Callable<Ending>>map(call -> () -> call.by(bench().soon()))
                                     .toList());
-            for (Ending ending : endings) {
-                if (ending.thrown().isPresent()) {
-                    throw ending.thrown().get();
-                }
-            }
+            endings.forEach(Ending::rethrow);
             assertThat(endings)
                     .as("concurrent calls of one instance that were refused")
                     .noneMatch(

@@ -58,9 +58,12 @@ interface WallClockRules extends Rules {
         try {
             Client ahead = bench().member("b", providerWithShiftedClock());
             // A DCS that lives in static fields has been copied too.
-            Deadline deadline = Deadline.after(Ticker.system(), FIRST_READ);
             if (RealTime.await(
-                    FIRST_READ, () -> ahead.read(deadline).entry(EntryKind.CONFIG).isPresent())) {
+                    FIRST_READ,
+                    () ->
+                            ahead.read(Deadline.after(Ticker.system(), FIRST_READ))
+                                    .entry(EntryKind.CONFIG)
+                                    .isPresent())) {
                 return ahead;
             }
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {

@@ -1,6 +1,8 @@
 package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.conformance.StoreControl.Ability;
 import io.matriarch.conformance.report.NotKept;
@@ -12,6 +14,7 @@ import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -61,9 +64,8 @@ interface WatchRules extends Rules {
         List<Long> before = listeners.stream().map(each -> each.hints().count()).toList();
         T result = action.get();
         for (int i = 0; i < listeners.size(); i++) {
-            assertThat(listeners.get(i).hints().awaitBeyond(before.get(i), PROMPT))
-                    .as("%s is notified: %s", listeners.get(i).name(), change)
-                    .isTrue();
+            Expect.notified(
+                    listeners.get(i), before.get(i), PROMPT, "of the change \"" + change + "\"");
         }
         return result;
     }
@@ -86,9 +88,12 @@ interface WatchRules extends Rules {
 
     /** Lets hints come until none did for a while. */
     private static void settle(List<Client> listeners) {
-        assertThat(RealTime.settles(RESTLESS, () -> hints(listeners)))
-                .as("notifications stop within %s after the last change", RESTLESS)
-                .isTrue();
+        long before = hints(listeners);
+        if (!RealTime.settles(RESTLESS, () -> hints(listeners))) {
+            fail(
+                    "expected that notifications stop after the last change, but %d more came in %d ms",
+                    hints(listeners) - before, RESTLESS.toMillis());
+        }
     }
 
     private static long hints(List<Client> listeners) {
@@ -105,12 +110,8 @@ interface WatchRules extends Rules {
         told(listener, "leader taken", holder::take);
         settle(listener);
         long before = listener.hints().count();
-        boolean gone =
-                RealTime.await(Leases.bound(holder, bench()), () -> reader.leader().isEmpty());
-        assertThat(gone).as("the lease expires").isTrue();
-        assertThat(listener.hints().awaitBeyond(before, PROMPT))
-                .as("notified of the expiry")
-                .isTrue();
+        Leases.awaitExpiry(reader, Leases.bound(holder, bench()));
+        Expect.notified(listener, before, PROMPT, "of the expiry");
     }
 
     /**
@@ -124,9 +125,7 @@ interface WatchRules extends Rules {
             listener.read();
             long before = listener.hints().count();
             writer.put(EntryKind.CONFIG, Integer.toString(round));
-            assertThat(listener.hints().awaitBeyond(before, PROMPT))
-                    .as("notified in round %d", round)
-                    .isTrue();
+            Expect.notified(listener, before, PROMPT, "in round " + round);
             listener.close();
         }
     }
@@ -204,9 +203,7 @@ interface WatchRules extends Rules {
         Duration bound = bench().timing().loopWait();
         long before = listener.hints().count();
         recovery.run();
-        assertThat(listener.hints().awaitBeyond(before, bound))
-                .as("notified after recovery")
-                .isTrue();
+        Expect.notified(listener, before, bound, "after recovery");
         // A fresh connection of the writer is not what this rule is about.
         awaitAnswer(writer);
         allToldOfEachKind(List.of(listener), writer, "after recovery");
@@ -236,14 +233,34 @@ interface WatchRules extends Rules {
                     RealTime.pass(bench().timing().loopWait().dividedBy(4));
                 },
                 () -> {
-                    assertThat(listener.hints().awaitBeyond(before, bound.plus(PROMPT)))
-                            .as(
-                                    "dead connection detected within %s, and listener notified"
-                                            + " within another %s",
-                                    bound, PROMPT)
-                            .isTrue();
+                    Expect.notified(
+                            listener,
+                            before,
+                            bound.plus(PROMPT),
+                            "of a write that its dead connection has missed");
                     allToldOfEachKind(List.of(listener), writer, "after it was noticed");
                 });
+    }
+
+    @Test
+    @SlowRule
+    default void S1_theWatchOutlivesALostSession() {
+        StoreControl control = bench().require(Ability.END_SESSION);
+        Client listener = bench().memberWithLongTtl("b");
+        Client writer = bench().reader();
+        listener.touch("{}");
+        Optional<String> lost = listener.read().members().get("b").session();
+        assumeTrue(lost.isPresent(), "not tested: the DCS does not expose sessions");
+
+        control.endSession(lost.get());
+        listener.touch("{}");
+        // N4 allows this time for a new watch.
+        RealTime.pass(bench().timing().loopWait());
+
+        told(
+                listener,
+                "config written after the session was replaced",
+                () -> writer.put(EntryKind.CONFIG, "{}"));
     }
 
     /** A hint may be a second late (N1), so the first rounds can still have that of the acquire. */

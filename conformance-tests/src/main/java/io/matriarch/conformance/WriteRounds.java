@@ -1,11 +1,11 @@
 package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Lease;
-import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Snapshot;
 import java.util.Comparator;
 import java.util.List;
@@ -46,9 +46,7 @@ final class WriteRounds {
         round++;
         put(ORDER.get(0));
         if (held.isPresent()) {
-            assertThat(writer.release(held.get()))
-                    .as("the release by the holder")
-                    .isInstanceOf(Outcome.Applied.class);
+            Expect.applied("the release by the holder", writer.release(held.get()));
             held = Optional.empty();
         } else {
             held = Optional.of(writer.take());
@@ -80,9 +78,11 @@ final class WriteRounds {
         List<Integer> rounds = ORDER.stream().map(kind -> round(snapshot.entry(kind))).toList();
         int first = rounds.get(0);
         assertThat(rounds)
-                .as("rounds that a snapshot shows of %s, which are written in this order", ORDER)
+                .as(
+                        "the snapshot mixes points in time: the test writes 1, then 2 and so on to each of %s in this order, and the snapshot has these numbers",
+                        ORDER)
                 .isSortedAccordingTo(Comparator.reverseOrder())
-                .allMatch(shown -> shown >= first - 1, "at most one round behind the first");
+                .allMatch(shown -> shown >= first - 1, "at most 1 less than the first");
         if (first == rounds.get(1)) {
             assertLeader(snapshot, first);
         }
@@ -92,19 +92,27 @@ final class WriteRounds {
     static void assertMemberKeyOfSameMoment(Snapshot snapshot, boolean mayBeOlder) {
         int first = round(snapshot.entry(ORDER.get(0)));
         int last = round(snapshot.entry(ORDER.get(ORDER.size() - 1)));
-        assertThat(round(Optional.ofNullable(snapshot.members().get("a"))))
-                .as(
-                        "round of the member key, in a snapshot whose entries show rounds %d to %d",
-                        last, first)
-                .isBetween(mayBeOlder ? 0 : Math.max(0, first - 1), Math.max(last, first - 1));
+        int shown = round(Optional.ofNullable(snapshot.members().get("a")));
+        int lowest = mayBeOlder ? 0 : Math.max(0, first - 1);
+        int highest = Math.max(last, first - 1);
+        if (shown < lowest || shown > highest) {
+            fail(
+                    "the member key is %s than the rest of the snapshot: the test writes 1, then 2 and so on to each entry and then to the member key; with %d in the first entry and %d in the last, expected %d to %d in the member key, but it %s",
+                    shown > highest ? "newer" : "older",
+                    first,
+                    last,
+                    lowest,
+                    highest,
+                    shown < 0 ? "is missing" : "has " + shown);
+        }
     }
 
     private static void assertLeader(Snapshot snapshot, int round) {
-        assertThat(snapshot.leader().isPresent())
+        assertThat(snapshot.leader())
                 .as(
-                        "a snapshot of round %d has a leader; odd rounds have one, even rounds none",
+                        "the leader key is of another point in time than the entries: the test holds the lease while it writes odd numbers, and the entries have %d",
                         round)
-                .isEqualTo(round % 2 == 1);
+                .isEqualTo(round % 2 == 1 ? Optional.of("a") : Optional.empty());
     }
 
     private static int round(Optional<Entry> entry) {

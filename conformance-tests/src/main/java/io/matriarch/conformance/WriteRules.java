@@ -264,7 +264,8 @@ interface WriteRules extends Rules {
     default void W5_aSecondDeletionUnderOneVersionIsRefused() {
         Client client = bench().reader();
         Version gone = client.put(EntryKind.FAILOVER, "0");
-        assertThat(client.delete(EntryKind.FAILOVER, Guard.version(gone)).isApplied()).isTrue();
+        Expect.applied(
+                "the first deletion", client.delete(EntryKind.FAILOVER, Guard.version(gone)));
         assertThat(client.delete(EntryKind.FAILOVER, Guard.version(gone)))
                 .isInstanceOf(Outcome.Refused.class);
     }

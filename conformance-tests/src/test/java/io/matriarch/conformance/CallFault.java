@@ -11,11 +11,14 @@ import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Outcome.Refusal;
 import io.matriarch.spi.Scope;
+import io.matriarch.spi.Section;
 import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Ticker;
 import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /** Faults in when calls end, and in what they do afterwards. */
 enum CallFault implements Planted {
@@ -149,6 +152,22 @@ enum CallFault implements Planted {
                                         private Outcome<Lease> refused(Deadline deadline) {
                                             sound.leader(deadline);
                                             return Outcome.refused(Refusal.NOT_MINE, "lost");
+                                        }
+                                    })),
+
+    RELOAD_ASKS_THE_DCS(
+            breaking("D5")
+                    .client(
+                            sound ->
+                                    new Wrapped(sound) {
+                                        @Override
+                                        public Set<String> reload(Section inForce, Section wanted) {
+                                            read(
+                                                    sound.config().scope(),
+                                                    Deadline.after(
+                                                            Ticker.system(),
+                                                            Duration.ofSeconds(1)));
+                                            return Set.of();
                                         }
                                     }));
 

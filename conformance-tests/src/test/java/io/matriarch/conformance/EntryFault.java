@@ -273,7 +273,42 @@ enum EntryFault implements Planted {
                                                             && sound.config().member().isPresent();
                                             return outcome;
                                         }
-                                    }));
+                                    })),
+
+    A_SNAPSHOT_IS_DATED_AT_ITS_REPLY(
+            breaking("R6")
+                    .read(
+                            (sound, scope, deadline) -> {
+                                Snapshot snapshot = sound.dcs().read(scope, deadline);
+                                return new Snapshot(
+                                        snapshot.entries(), snapshot.members(), System.nanoTime());
+                            })),
+
+    THE_FAILSAFE_ENTRY_ENDS_WITH_THE_PROCESS(
+            breaking("W7")
+                    .afterClose(
+                            sound -> {
+                                if (sound.config().member().isPresent()) {
+                                    sound.store()
+                                            .delete(
+                                                    sound.config().scope(),
+                                                    EntryKind.FAILSAFE.key());
+                                }
+                            })),
+
+    A_PURGE_KEEPS_THE_HISTORY(
+            breaking("W8")
+                    .purge(
+                            (sound, deadline) -> {
+                                Optional<Entry> history =
+                                        sound.dcs()
+                                                .read(sound.config().scope(), deadline)
+                                                .entry(EntryKind.HISTORY);
+                                Outcome<Outcome.Done> outcome = sound.dcs().purge(deadline);
+                                history.ifPresent(
+                                        kept -> sound.put(EntryKind.HISTORY.key(), kept.text()));
+                                return outcome;
+                            }));
 
     private final Fault fault;
 

@@ -18,6 +18,7 @@ import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -112,6 +113,29 @@ record Fault(String rule, Function<Site, Dcs> client) {
                                 public Outcome<Outcome.Done> touch(
                                         MemberEntry me, Deadline deadline) {
                                     return faulty.touch(sound, me, deadline);
+                                }
+                            });
+        }
+
+        Fault purge(BiFunction<Sound, Deadline, Outcome<Outcome.Done>> faulty) {
+            return client(
+                    sound ->
+                            new Wrapped(sound) {
+                                @Override
+                                public Outcome<Outcome.Done> purge(Deadline deadline) {
+                                    return faulty.apply(sound, deadline);
+                                }
+                            });
+        }
+
+        Fault afterClose(Consumer<Sound> faulty) {
+            return client(
+                    sound ->
+                            new Wrapped(sound) {
+                                @Override
+                                public void close() {
+                                    super.close();
+                                    faulty.accept(sound);
                                 }
                             });
         }

@@ -162,16 +162,7 @@ enum HistoryFault {
                     new Faulty(stage) {
                         @Override
                         Outcome<Lease> proven(Outcome<Lease> outcome) {
-                            return outcome.applied()
-                                    .map(
-                                            l ->
-                                                    Outcome.applied(
-                                                            new Lease(
-                                                                    l.member(),
-                                                                    7,
-                                                                    l.validUntil(),
-                                                                    l.version())))
-                                    .orElse(outcome);
+                            return granted(outcome, lease -> withEpoch(lease, 7));
                         }
                     }),
 
@@ -481,8 +472,7 @@ enum HistoryFault {
         }
 
         static Outcome<Lease> valid(Lease lease, long until) {
-            return Outcome.applied(
-                    new Lease(lease.member(), lease.epoch(), until, lease.version()));
+            return Outcome.applied(ending(lease, until));
         }
 
         /** An answer that was wrong, and came from the store all the same. */

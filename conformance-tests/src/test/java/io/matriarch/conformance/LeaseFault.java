@@ -2,6 +2,8 @@ package io.matriarch.conformance;
 
 import static io.matriarch.conformance.Fault.breaking;
 
+import io.matriarch.spi.Dcs;
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
@@ -10,11 +12,13 @@ import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Outcome.Refusal;
+import io.matriarch.spi.Scope;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Value;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /** Faults in taking, keeping and giving up the lease. */
 enum LeaseFault implements Planted {
@@ -79,43 +83,7 @@ enum LeaseFault implements Planted {
                             })),
 
     THE_EPOCH_IS_REUSED(
-            breaking("L9")
-                    .client(
-                            sound ->
-                                    new Wrapped(sound) {
-                                        @Override
-                                        public Outcome<Lease> acquire(
-                                                Snapshot judged, Deadline deadline) {
-                                            return granted(
-                                                    super.acquire(judged, deadline),
-                                                    lease ->
-                                                            new Lease(
-                                                                    lease.member(),
-                                                                    1,
-                                                                    lease.validUntil(),
-                                                                    lease.version()));
-                                        }
-
-                                        @Override
-                                        public Outcome<Outcome.Done> release(
-                                                Lease lease,
-                                                Optional<Value> lastStatus,
-                                                Deadline deadline) {
-                                            // Finds the true epoch again, so that releasing still
-                                            // works.
-                                            return super.acquire(Snapshot.empty(0), deadline)
-                                                    .applied()
-                                                    .map(
-                                                            real ->
-                                                                    super.release(
-                                                                            real,
-                                                                            lastStatus,
-                                                                            deadline))
-                                                    .orElse(
-                                                            Outcome.refused(
-                                                                    Refusal.NOT_MINE, "not mine"));
-                                        }
-                                    })),
+            breaking("L9").client(sound -> reportingEpochs(sound, epoch -> 1, epoch -> 1))),
 
     THE_STATUS_COMES_AFTER_THE_RELEASE(
             breaking("L10")
@@ -224,7 +192,51 @@ enum LeaseFault implements Planted {
                                                     : Outcome.refused(
                                                             Refusal.NOT_MINE, "of another session");
                                         }
-                                    }));
+                                    })),
+
+    A_RENEWAL_DROPS_THE_FAILSAFE_ENTRY(
+            breaking("L15")
+                    .renew(
+                            (sound, seen, update, deadline) ->
+                                    sound.dcs()
+                                            .renew(
+                                                    seen,
+                                                    new LeaderUpdate(
+                                                            update.status(), Optional.empty()),
+                                                    deadline))),
+
+    A_REFUSED_RELEASE_WRITES_THE_STATUS(
+            breaking("L18")
+                    .release(
+                            (sound, lease, lastStatus, deadline) -> {
+                                lastStatus.ifPresent(
+                                        status -> sound.put(EntryKind.STATUS.key(), status.text()));
+                                return sound.dcs().release(lease, lastStatus, deadline);
+                            })),
+
+    /** Epochs are multiples of 1000, and a renewal adds one. */
+    A_RENEWAL_RAISES_THE_EPOCH(
+            breaking("L16")
+                    .client(
+                            sound ->
+                                    reportingEpochs(
+                                            sound,
+                                            epoch -> epoch * 1000,
+                                            epoch -> epoch * 1000 + 1))),
+
+    A_READ_EXTENDS_THE_LEASE(breaking("L17").client(LeaseFault::extendingByReads)),
+
+    /** A flag in the client decides whether it holds the lease, as in ShedLock's issue 74. */
+    A_RELEASE_AFTER_THE_EXPIRY_REMOVES_THE_NEXT_HOLDER(
+            breaking("L11").client(LeaseFault::releasingByMemory)),
+
+    /** It takes the key of an earlier process for a leftover, as in Patroni's issue 774. */
+    A_NEW_PROCESS_DELETES_THE_LEADER_KEY_WHEN_IT_READS(
+            breaking("L8").client(LeaseFault::deletingItsPredecessor)),
+
+    /** Its guard is unknown after a lost reply, as in pull request 95939 of Kubernetes. */
+    A_RELEASE_AFTER_A_FAILED_RENEWAL_IS_REFUSED(
+            breaking("L19").client(LeaseFault::forgettingItsGuard));
 
     private final Fault fault;
 
@@ -239,5 +251,117 @@ enum LeaseFault implements Planted {
 
     private static boolean isOver(Lease lease) {
         return System.nanoTime() - lease.validUntil() > 0;
+    }
+
+    /** Reports other epochs for an acquire and a renewal. A release gets the true one. */
+    private static Dcs reportingEpochs(
+            Wrapped.Sound sound, LongUnaryOperator acquired, LongUnaryOperator renewed) {
+        return new Wrapped(sound) {
+            private volatile long epoch;
+
+            @Override
+            public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
+                return granted(super.acquire(judged, deadline), lease -> report(lease, acquired));
+            }
+
+            @Override
+            public Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline) {
+                return granted(
+                        super.renew(seen, update, deadline), lease -> report(lease, renewed));
+            }
+
+            @Override
+            public Outcome<Outcome.Done> release(
+                    Lease lease, Optional<Value> lastStatus, Deadline deadline) {
+                return super.release(withEpoch(lease, epoch), lastStatus, deadline);
+            }
+
+            private Lease report(Lease lease, LongUnaryOperator change) {
+                epoch = lease.epoch();
+                return withEpoch(lease, change.applyAsLong(epoch));
+            }
+        };
+    }
+
+    private static Dcs releasingByMemory(Wrapped.Sound sound) {
+        return new Remembering(sound) {
+            @Override
+            public Outcome<Outcome.Done> release(
+                    Lease lease, Optional<Value> lastStatus, Deadline deadline) {
+                boolean held = known.isPresent();
+                known = Optional.empty();
+                Outcome<Outcome.Done> outcome = super.release(lease, lastStatus, deadline);
+                if (held && !outcome.isApplied()) {
+                    sound.removeLeader();
+                }
+                return outcome;
+            }
+        };
+    }
+
+    private static Dcs deletingItsPredecessor(Wrapped.Sound sound) {
+        return new Wrapped(sound) {
+            private volatile boolean claimed;
+
+            @Override
+            public Snapshot read(Scope scope, Deadline deadline) {
+                Snapshot snapshot = super.read(scope, deadline);
+                if (!claimed
+                        && snapshot.leader().isPresent()
+                        && snapshot.leader().equals(sound.config().member())) {
+                    sound.removeLeader();
+                }
+                return snapshot;
+            }
+
+            @Override
+            public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
+                claimed = true;
+                return super.acquire(judged, deadline);
+            }
+
+            @Override
+            public Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline) {
+                claimed = true;
+                return super.renew(seen, update, deadline);
+            }
+        };
+    }
+
+    private static Dcs forgettingItsGuard(Wrapped.Sound sound) {
+        return new Wrapped(sound) {
+            private volatile boolean unknown;
+
+            @Override
+            public Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline) {
+                unknown = false;
+                try {
+                    return super.renew(seen, update, deadline);
+                } catch (DcsException.OutcomeUnknown e) {
+                    unknown = true;
+                    throw e;
+                }
+            }
+
+            @Override
+            public Outcome<Outcome.Done> release(
+                    Lease lease, Optional<Value> lastStatus, Deadline deadline) {
+                // No DCS knows this epoch.
+                return super.release(unknown ? withEpoch(lease, 0) : lease, lastStatus, deadline);
+            }
+        };
+    }
+
+    private static Dcs extendingByReads(Wrapped.Sound sound) {
+        return new Remembering(sound) {
+            @Override
+            public Snapshot read(Scope scope, Deadline deadline) {
+                Snapshot snapshot = super.read(scope, deadline);
+                if (known.isPresent() && snapshot.leader().equals(sound.config().member())) {
+                    sound.dcs().renew(snapshot, LeaderUpdate.NONE, deadline);
+                }
+                return snapshot;
+            }
+        };
     }
 }

@@ -10,25 +10,22 @@ import io.matriarch.spi.MemberEntry;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Outcome.Refusal;
 import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Version;
 
 /** Faults in how a call ends that got no answer. */
 enum OutcomeFault implements Planted {
     EXCEPTIONS_OF_THE_CLIENT_LIBRARY_PASS_THROUGH(
             breaking("O1")
-                    .client(
-                            sound ->
-                                    new Wrapped(sound) {
-                                        @Override
-                                        public Outcome<Outcome.Done> purge(Deadline deadline) {
-                                            try {
-                                                return super.purge(deadline);
-                                            } catch (DcsException.NotApplied e) {
-                                                throw isUnreachable(e)
-                                                        ? new IllegalStateException("shut down", e)
-                                                        : e;
-                                            }
-                                        }
-                                    })),
+                    .purge(
+                            (sound, deadline) -> {
+                                try {
+                                    return sound.dcs().purge(deadline);
+                                } catch (DcsException.NotApplied e) {
+                                    throw isUnreachable(e)
+                                            ? new IllegalStateException("shut down", e)
+                                            : e;
+                                }
+                            })),
 
     AN_UNREACHABLE_STORE_REFUSES(
             breaking("O2")
@@ -109,6 +106,18 @@ enum OutcomeFault implements Planted {
                                 } catch (DcsException.Misconfigured e) {
                                     throw new DcsException.NotApplied("not connected", e);
                                 }
+                            })),
+
+    A_CREATION_IS_REFUSED_WITH_ANOTHER_REASON(
+            breaking("O7")
+                    .write(
+                            (sound, kind, value, guard, deadline) -> {
+                                Outcome<Version> outcome =
+                                        sound.dcs().write(kind, value, guard, deadline);
+                                return outcome.isApplied()
+                                        ? outcome
+                                        : Outcome.refused(
+                                                Outcome.Refusal.VERSION_CHANGED, kind.key());
                             }));
 
     private final Fault fault;

@@ -83,17 +83,12 @@ enum Peculiarity implements Planted {
     /** Each process of a history ends so, and with it the history. */
     CLOSING_A_MEMBER_THROWS(
             breaking("O1")
-                    .client(
-                            sound ->
-                                    new Wrapped(sound) {
-                                        @Override
-                                        public void close() {
-                                            super.close();
-                                            if (sound.config().member().isPresent()) {
-                                                throw new IllegalStateException("closed already");
-                                            }
-                                        }
-                                    }));
+                    .afterClose(
+                            sound -> {
+                                if (sound.config().member().isPresent()) {
+                                    throw new IllegalStateException("closed already");
+                                }
+                            }));
 
     private static final Duration LARGEST_TTL = Duration.ofMillis(1200);
 

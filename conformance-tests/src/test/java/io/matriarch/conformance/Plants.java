@@ -15,7 +15,6 @@ final class Plants {
                         ValidityFault.values(),
                         SessionFault.values(),
                         EntryFault.values(),
-                        UpdateFault.values(),
                         WatchFault.values())
                 .flatMap(Arrays::stream);
     }

@@ -7,12 +7,16 @@ import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Guard;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.MemberEntry;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Scope;
+import io.matriarch.spi.Value;
+import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 /** Faults in sessions, in what is bound to them, and in what is said of them. */
 enum SessionFault implements Planted {
@@ -236,7 +240,43 @@ enum SessionFault implements Planted {
                                             told.smallestTtl(),
                                             true,
                                             true,
-                                            "")));
+                                            ""))),
+
+    PREPARING_TO_CLOSE_RELEASES_THE_LEASE(
+            breaking("S8")
+                    .client(
+                            sound ->
+                                    new Wrapped(sound) {
+                                        @Override
+                                        public void prepareToClose(Deadline deadline) {
+                                            sound.removeLeader();
+                                        }
+                                    })),
+
+    CONCURRENT_WRITES_FAIL(
+            breaking("S7")
+                    .client(
+                            sound ->
+                                    new Wrapped(sound) {
+                                        private final Semaphore free = new Semaphore(1);
+
+                                        @Override
+                                        public Outcome<Version> write(
+                                                EntryKind kind,
+                                                Optional<Value> value,
+                                                Guard guard,
+                                                Deadline deadline) {
+                                            if (!free.tryAcquire()) {
+                                                throw new IllegalStateException(
+                                                        "the connection is in use");
+                                            }
+                                            try {
+                                                return super.write(kind, value, guard, deadline);
+                                            } finally {
+                                                free.release();
+                                            }
+                                        }
+                                    }));
 
     private final Fault fault;
 

@@ -57,7 +57,8 @@ class SqlDefectsTest {
                                     .replaceFirst(".*\nThe contract: .*", "")
                                     .split(CallLog.HEADING)[0])
                     .as("%s", this)
-                    .contains(defect.failures().get(test));
+                    .contains(defect.failures().get(test))
+                    .doesNotContain("Expecting value to be");
         }
 
         @Override

@@ -5,6 +5,7 @@ import static io.matriarch.conformance.Fault.breaking;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Lease;
@@ -14,6 +15,7 @@ import io.matriarch.spi.Scope;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -64,7 +66,16 @@ enum WatchFault implements Planted {
             breaking("N6").at(site -> leavingItsWatch(site, true, hint -> true))),
 
     A_SILENT_WATCH_IS_MENDED_FOR_THE_CONFIG_ALONE(
-            breaking("N6").at(site -> leavingItsWatch(site, true, WatchFault::isOfOthers)));
+            breaking("N6").at(site -> leavingItsWatch(site, true, WatchFault::isOfOthers))),
+
+    EVERY_HINT_NAMES_THE_MEMBER_KEYS(
+            breaking("N7")
+                    .listener(
+                            (listener, store) ->
+                                    hint -> listener.changed(Set.of(EntryKind.MEMBER)))),
+
+    /** The watch belongs to the first session, as in Apache Helix's issue 3059. */
+    THE_WATCH_ENDS_WITH_THE_SESSION(breaking("S1").at(WatchFault::boundToItsFirstSession));
 
     /** How long changes are not told after a read; shorter than the other watch tests settle. */
     private static final Duration DEAF = Duration.ofMillis(30);
@@ -149,6 +160,25 @@ enum WatchFault implements Planted {
                 } finally {
                     calling.set(false);
                 }
+            }
+        };
+    }
+
+    private static Dcs boundToItsFirstSession(Site site) {
+        Set<String> sessions = ConcurrentHashMap.newKeySet();
+        Wrapped.Sound sound =
+                site.open(
+                        hint -> {
+                            if (sessions.size() < 2) {
+                                site.listener().changed(hint);
+                            }
+                        });
+        return new Wrapped(sound) {
+            @Override
+            public Outcome<Outcome.Done> touch(MemberEntry me, Deadline deadline) {
+                Outcome<Outcome.Done> outcome = super.touch(me, deadline);
+                sound.record(deadline).flatMap(Entry::session).ifPresent(sessions::add);
+                return outcome;
             }
         };
     }

@@ -61,6 +61,11 @@ class Wrapped implements Dcs {
         return new Lease(lease.member(), lease.epoch(), until, lease.version());
     }
 
+    /** The same lease with another epoch. */
+    static Lease withEpoch(Lease lease, long epoch) {
+        return new Lease(lease.member(), epoch, lease.validUntil(), lease.version());
+    }
+
     @Override
     public DcsTraits traits() {
         return inner.traits();

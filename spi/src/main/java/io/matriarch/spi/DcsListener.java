@@ -4,7 +4,7 @@ import java.util.Set;
 
 /**
  * Told that the store may have changed. A hint to look again and nothing more: it may repeat, may
- * be spurious, and names what changed only as a help (rules N1 to N6). Called on any thread of the
+ * be spurious, and names what changed only as a help (rules N1 to N7). Called on any thread of the
  * backend; an implementation never blocks and never calls back into the {@link Dcs}.
  */
 @FunctionalInterface
