@@ -97,10 +97,11 @@ interface SnapshotRules extends Rules {
         for (int requests : List.of(12, 6, 3, 2)) {
             Call.read(reader).untilAnswered(bench());
             int before = rounds.writes();
-            Optional<Snapshot> snapshot = readStepByStep(reader, link, requests, rounds::next);
+            Optional<Snapshot> snapshot = readStepByStep(reader, link, requests, rounds::nextLease);
 
             if (snapshot.isPresent() && rounds.writes() > before) {
                 WriteRounds.assertEntriesOfOneMoment(snapshot.get());
+                rounds.assertLeaderOfSameLease(snapshot.get());
                 if (touches) {
                     WriteRounds.assertMemberKeyOfSameMoment(
                             snapshot.get(), bench().memberRecordsEarlier());

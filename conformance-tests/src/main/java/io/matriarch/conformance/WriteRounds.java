@@ -7,8 +7,11 @@ import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Version;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -31,6 +34,7 @@ final class WriteRounds {
     private final Client writer;
     private final boolean touches;
     private final AtomicInteger writes = new AtomicInteger();
+    private final Map<Integer, Version> leaderVersions = new HashMap<>();
     private Optional<Lease> held = Optional.empty();
     private int round;
 
@@ -53,6 +57,32 @@ final class WriteRounds {
         }
         writes.incrementAndGet();
         putRest();
+    }
+
+    /**
+     * Advances to the next lease, by at least two rounds. A snapshot that is one round behind in
+     * some entries may have been taken during a round, but two rounds prove a violation.
+     */
+    void nextLease() {
+        next();
+        do {
+            next();
+        } while (held.isEmpty());
+        writer.read(EntryKind.LEADER).ifPresent(key -> leaderVersions.put(round, key.version()));
+    }
+
+    /** After {@link #nextLease}, only its version shows which lease a leader key belongs to. */
+    void assertLeaderOfSameLease(Snapshot snapshot) {
+        int shown = round(snapshot.entry(ORDER.get(0)));
+        Version expected = leaderVersions.get(shown);
+        Optional<Version> version = snapshot.entry(EntryKind.LEADER).map(Entry::version);
+        if (expected != null && version.filter(leaderVersions::containsValue).isPresent()) {
+            assertThat(version.get())
+                    .as(
+                            "the leader key is of another point in time than the entries, which have %d; the leader key had these versions for each number: %s",
+                            shown, leaderVersions)
+                    .isEqualTo(expected);
+        }
     }
 
     private void putRest() {
