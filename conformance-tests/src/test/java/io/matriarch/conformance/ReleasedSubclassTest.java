@@ -20,7 +20,7 @@ class ReleasedSubclassTest {
         assertThat(
                         SuiteRun.of(
                                 sample.load("SqlConformanceTest"),
-                                "(A.|D[235]|L1|L1[4-8]|M1|N7|O[457]|R[16]|S[78]|W[78])_.*"))
+                                "(A.|D[235]|L1|L8|L1[14-9]|M1|N7|O[457]|R[16]|S[178]|W[78])_.*"))
                 .hasSizeGreaterThan(15)
                 .allMatch(
                         test ->
