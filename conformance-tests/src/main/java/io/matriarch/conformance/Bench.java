@@ -58,6 +58,10 @@ final class Bench implements AutoCloseable {
             return settings(ttl);
         }
 
+        DcsSettings withLongTtl() {
+            return settings(ttl.plusSeconds(20));
+        }
+
         DcsSettings settings(Duration otherTtl) {
             return new DcsSettings(otherTtl, loopWait, callLimit());
         }
@@ -88,6 +92,7 @@ final class Bench implements AutoCloseable {
     private final Timing timing;
     private final Limits limits;
     private final Evidence evidence;
+    private final KeyLifetimes lifetimes;
     private final CallLog calls;
 
     /** A letter first, as names of Services have it (Kubernetes with Endpoints). */
@@ -109,7 +114,12 @@ final class Bench implements AutoCloseable {
         this.timing = timing;
         this.limits = limits;
         this.evidence = new Evidence(timing.timeout());
-        this.calls = new CallLog(evidence);
+        this.lifetimes = new KeyLifetimes(timing.ttl());
+        this.calls = new CallLog(evidence, lifetimes);
+    }
+
+    KeyLifetimes lifetimes() {
+        return lifetimes;
     }
 
     CallLog calls() {
@@ -236,7 +246,11 @@ final class Bench implements AutoCloseable {
 
     /** A member whose lease and key outlast a test without a renewal, also on a busy machine. */
     Client memberWithLongTtl(String name) {
-        return member(name, scope(), timing.settings(timing.ttl().plusSeconds(20)));
+        return member(name, scope(), timing.withLongTtl());
+    }
+
+    Client memberWithLongTtl(String name, Link link) {
+        return open(Optional.of(name), scope(), link.section(), timing.withLongTtl());
     }
 
     /** A read-only client of {@link #scope()}. */
@@ -264,8 +278,7 @@ final class Bench implements AutoCloseable {
 
     private Client open(DcsProvider plugin, DcsConfig config) {
         Hints hints = new Hints(timing.margin());
-        String name = config.member().orElse("reader");
-        Dcs dcs = calls.recording(name, plugin.open(config, hints));
+        Dcs dcs = calls.recording(config, plugin.open(config, hints));
         Client client = new Client(dcs, config, hints, this);
         synchronized (this) {
             clients.add(client);
