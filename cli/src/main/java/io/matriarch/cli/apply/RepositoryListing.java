@@ -79,7 +79,7 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
                 backup.required("type").equals("full"),
                 Instant.ofEpochSecond(backup.child("timestamp").number("stop").orElseThrow()),
                 !present.contains(label),
- backup.child("database").integer("id") == database
+                backup.child("database").integer("id") == database
                         && present.contains(label)
                         && present.containsAll(backup.texts("reference")));
     }
@@ -88,7 +88,9 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
         return backups.stream().filter(Backup::usable).reduce((older, newer) -> newer);
     }
 
-    /** Whether there is no usable backup, or a deleted one, which only a backup takes off the list. */
+    /**
+     * Whether there is no usable backup, or a deleted one, which only a backup takes off the list.
+     */
     boolean needsRepair() {
         return newest().isEmpty() || backups.stream().anyMatch(Backup::deleted);
     }
@@ -113,7 +115,7 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
                 || outdated.contains(newest().orElseThrow().label())) {
             return Optional.of("full");
         }
-boolean done = recent.stream().anyMatch(it -> !it.end().isBefore(planned.toInstant()));
+        boolean done = recent.stream().anyMatch(it -> !it.end().isBefore(planned.toInstant()));
         return done && !needsRepair() ? Optional.empty() : Optional.of("diff");
     }
 

@@ -29,7 +29,14 @@ final class ClusterSpecFile {
     private static final Map<String, Function<Fields, Section>> SECTIONS =
             new TreeMap<>(
                     Map.of(
-"backup", BackupSection::read, "databases", Databases::read, "ssh", SshOptions::read, VirtualIp.KEY, VirtualIp::read));
+                            "backup",
+                            BackupSection::read,
+                            "databases",
+                            Databases::read,
+                            "ssh",
+                            SshOptions::read,
+                            VirtualIp.KEY,
+                            VirtualIp::read));
 
     private final Places places;
     private final List<Problem> problems = new ArrayList<>();

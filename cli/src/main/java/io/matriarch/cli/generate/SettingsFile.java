@@ -29,7 +29,8 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * value is ignored. Only an explicit {@code null} removes a default.
  */
 public record SettingsFile(Map<String, Object> values, Places places) {
-    private static final Pattern SECRET_KEY = Pattern.compile(".*password|token|(secret|access|encryption)_key");
+    private static final Pattern SECRET_KEY =
+            Pattern.compile(".*password|token|(secret|access|encryption)_key");
     private static final Set<String> NAME_KEYS =
             Set.of("username", "name", "cluster", "site", "owner");
 
