@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the operator writes into {@code --settings} or {@code cluster.yml} takes effect. */
 class ClusterSourceTest {
@@ -75,6 +76,17 @@ class ClusterSourceTest {
         CtlRun.Result result = run("files");
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.err()).contains(message, "cluster.yml").doesNotContain("s3cret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pg_hba", "initdb"})
+    void aSecondListMayLoseNoGeneratedItem(String key) throws IOException {
+        create("{}");
+        edit(
+                text ->
+                        text.replaceFirst(
+                                "(?m)^( +)" + key + ":\n(\\1[- ].*\n)+", "$0$1" + key + ": [x]\n"));
+        assertThat(run("files").err()).containsPattern("would drop settings\\S*" + key + ";");
     }
 
     @ParameterizedTest

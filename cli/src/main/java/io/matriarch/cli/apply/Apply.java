@@ -136,7 +136,8 @@ public record Apply(
         }
         facts.sections().forEach(section -> section.summary().forEach(console::line));
         if (!plan.awaitsRestore && !facts.isStandbyCluster()) {
-            new ClientLogins(console, facts.files(), directory).print();
+            new ClientLogins(console, facts.files(), directory, new VirtualIpProbe(ssh, facts))
+                    .print();
         }
         if (facts.files().caStep() == Renewal.ADD_CA) {
             console.line(

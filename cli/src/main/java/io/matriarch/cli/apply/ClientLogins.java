@@ -21,7 +21,8 @@ import org.postgresql.Driver;
  * Logs in from this host with each database's connection strings, prints them, and saves that of
  * libpq.
  */
-record ClientLogins(Console console, ClusterFiles files, ClusterDirectory directory) {
+record ClientLogins(
+        Console console, ClusterFiles files, ClusterDirectory directory, VirtualIpProbe address) {
     private static final int TIMEOUT_SECONDS = 30;
 
     void print() throws InterruptedException {
@@ -36,10 +37,12 @@ record ClientLogins(Console console, ClusterFiles files, ClusterDirectory direct
 
     private void print(List<ConnectionString> candidates) throws InterruptedException {
         ConnectionString string = candidates.get(0);
-        Optional<String> failure = withJdbc(string);
+        Optional<String> failure =
+                withJdbc(string)
+                        .or(() -> candidates.size() > 1 ? address.failure() : Optional.empty());
         if (failure.isPresent() && candidates.size() > 1) {
             console.line(
-                    "Warning: could not log in at %s, so the connection strings name all members: %s"
+                    "Warning: could not use %s, so the connection strings name all members: %s"
                             .formatted(string.servers().get(0), failure.get()));
             print(candidates.subList(1, candidates.size()));
             return;

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plans the section {@code databases}. It creates what is missing, and changes only the password of
- * a role that it has created. Pure.
+ * Plans the section {@code databases}. It creates what is missing. It changes a password only with
+ * {@code --new-password}, and only that of a role that it has created. Pure.
  *
  * @param unreadable why the catalog is not known
  */
@@ -39,10 +39,18 @@ record DatabasePlanner(
         return new DatabasePlanner(facts, wanted, catalog, unreadable);
     }
 
+    private Optional<String> unchangeable() {
+        return facts.isStandbyCluster()
+                ? Optional.of(
+                        "a standby cluster gets its roles and databases from its primary cluster")
+                : unreadable;
+    }
+
     @Override
     public void check(ApplyPlan plan) {
         if (!wanted.renewed().isEmpty()) {
-            unreadable.ifPresent(reason -> plan.refuse("no password can change now: %s", reason));
+            unchangeable()
+                    .ifPresent(reason -> plan.refuse("no password can change now: %s", reason));
         }
         catalog.roles()
                 .forEach(
@@ -68,25 +76,25 @@ record DatabasePlanner(
         if (wanted.entries().isEmpty() || plan.awaitsRestore) {
             return;
         }
-        if (facts.isStandbyCluster() || unreadable.isPresent()) {
-            plan.warn(
-                    "the databases are left as they are: %s",
-                    unreadable.orElse("a standby cluster gets them from its primary cluster"));
+        if (unchangeable().isPresent()) {
+            plan.warn("the databases are left as they are: %s", unchangeable().get());
             return;
         }
         for (String owner : wanted.owners()) {
             DatabaseCatalog.Role role = catalog.roles().get(owner);
             if (role == null) {
                 plan.add(new DatabaseStep.CreateOwner(owner));
-            } else if (!role.current() && role.createdByApply()) {
+            } else if (wanted.renewed().contains(owner)) {
                 plan.add(new DatabaseStep.SetPassword(owner));
                 plan.warn(
                         "new sessions of \"%s\" need the new password; give %s to your applications",
                         owner, PasswordFile.name(owner));
             } else if (!role.current()) {
                 plan.warn(
-                        "apply has not created the role \"%s\", so it keeps its password; put that into %s",
-                        owner, PasswordFile.name(owner));
+                        "the role \"%s\" keeps its password, which is not that in %s; correct that file%s",
+                        owner,
+                        PasswordFile.name(owner),
+                        role.createdByApply() ? ", or use --new-password" : "");
             }
         }
         for (Database database : wanted.entries()) {

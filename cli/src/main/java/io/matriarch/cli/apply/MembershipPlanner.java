@@ -47,7 +47,7 @@ final class MembershipPlanner {
         }
         if (!joining.isEmpty() || !leaving.isEmpty() || !facts.lostVoters().isEmpty()) {
             plan.warn(
-                    "the members change, so update your load balancer, monitoring and backup tool");
+                    "the members change, so update what lists them: connection strings, load balancers, monitoring and a backup tool of your own");
         }
         facts.lostVoters().forEach(address -> plan.add(new Step.RemoveVoter(address)));
         for (Identity node : leaving.stream().filter(it -> !facts.cluster().isUp(it)).toList()) {
@@ -157,7 +157,12 @@ final class MembershipPlanner {
                 .filter(host -> host.identity().equals(node))
                 .forEach(
                         host -> {
+                            int first = plan.steps.size();
                             facts.sections().forEach(it -> it.beforeRetiring(host, plan));
+                            // The removal of a voter has the same check.
+                            if (plan.steps.size() > first && !isVoter(node)) {
+                                plan.steps.add(first, new Step.CheckNotLeader(node));
+                            }
                             plan.add(new Step.Retire(host));
                         });
         leaving.remove(node);

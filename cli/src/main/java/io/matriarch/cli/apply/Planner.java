@@ -83,6 +83,11 @@ final class Planner {
                     "no other host has data, so %s cannot be skipped: it can have the only copy",
                     name);
         }
+        if (facts.cluster().view().filter(view -> view.isLeader(name)).isPresent()) {
+            plan.refuse(
+                    "%s is the leader, so it cannot be skipped; switch over, or wait for the failover",
+                    name);
+        }
         if (plan.has(Step.DropOldCa.class)) {
             plan.refuse(
                     "the new CA would lock %s out; finish its replacement without --skip", name);

@@ -2,6 +2,7 @@ package io.matriarch.cli.apply;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One step of a plan. Each step is safe to interrupt, because the next plan is made from new facts.
@@ -114,6 +115,18 @@ interface Step {
         @Override
         public void run(StepRunner runner) throws InterruptedException {
             runner.switchOver(leader.name());
+        }
+    }
+
+    record CheckNotLeader(Identity node) implements Step {
+        @Override
+        public String title() {
+            return "check that %s is not the leader".formatted(node.name());
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            runner.checkMayLeave(Stream.of(node));
         }
     }
 

@@ -7,6 +7,8 @@ import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
+import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.Databases;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.maintenance.AppliedConfig;
 import io.matriarch.cli.maintenance.ClusterHealth;
@@ -117,7 +119,7 @@ record StepRunner(
         changeVoters(raft -> raft.remove(address));
     }
 
-    private void checkMayLeave(Stream<Identity> nodes) throws InterruptedException {
+    void checkMayLeave(Stream<Identity> nodes) throws InterruptedException {
         for (Identity node : nodes.toList()) {
             if (node.leads(checkNoMaintenance()) && !facts.leaderHasLostItsAddress()) {
                 throw new StepFailure(
@@ -227,7 +229,9 @@ record StepRunner(
     /** The directory comes last, because it tells a repeated run that this step is due. */
     void dropOldCa() throws InterruptedException {
         awaitReload(facts.nodes());
-        ClusterFiles files = directory.render(facts.files().cluster(), Renewal.DROP_OLD_CA);
+        // The new passwords of this run are in their files already.
+        ClusterSpec cluster = Databases.renewing(facts.files().cluster(), Set.of());
+        ClusterFiles files = directory.render(cluster, Renewal.DROP_OLD_CA);
         AtOnce.ask(facts.nodes(), node -> upload(node, files, "reload", ""));
         awaitReload(facts.nodes());
         directory.update(files);

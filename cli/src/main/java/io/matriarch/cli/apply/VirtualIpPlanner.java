@@ -100,6 +100,11 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
         for (Node node : facts.nodes()) {
             VirtualIpHost host = on(node.host());
             service(node).filter(it -> !host.runs(it)).ifPresent(it -> due.put(node.name(), it));
+            if (due.containsKey(node.name()) && manages(host) && host.hasAddressAs("local")) {
+                plan.warn(
+                        "%s lacks the virtual IP address for about a second, while its service restarts",
+                        node.name());
+            }
             host.installedAddress()
                     .filter(old -> ip().filter(ip -> ip.is(old)).isEmpty())
                     .ifPresent(old -> plan.warn("clients can no longer connect to %s", old));
@@ -134,8 +139,7 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
                 && plan.changesHosts()
                 && !plan.awaitsRestore
                 && !facts.isStandbyCluster()) {
-            int port = facts.files().cluster().members().get(0).ports().postgres();
-            plan.add(new VirtualIpSteps.Check(ip().get(), port));
+            plan.add(new VirtualIpSteps.Check(ip().get()));
         }
     }
 }

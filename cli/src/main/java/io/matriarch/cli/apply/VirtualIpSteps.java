@@ -4,13 +4,10 @@ import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.KeepalivedService;
 import io.matriarch.cli.generate.VirtualIp;
 import io.matriarch.cli.maintenance.Poller;
-import io.matriarch.spi.ErrorText;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The steps for {@code virtual_ip}. */
 final class VirtualIpSteps {
@@ -54,30 +51,26 @@ final class VirtualIpSteps {
     }
 
     /** Only warns, because the cluster works without the address. */
-    record Check(VirtualIp ip, int port) implements Step {
+    record Check(VirtualIp ip) implements Step {
         private static final Duration LIMIT = Duration.ofSeconds(10);
-        private static final int CONNECT_MILLIS = 2000;
 
         @Override
         public String title() {
-            return "check that this host reaches PostgreSQL at " + ip.host();
+            return "check that PostgreSQL is reachable at " + ip.host();
         }
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
             Poller poller = new Poller(runner.surroundings().nap(), LIMIT);
-            String reason;
+            Optional<String> failure;
             do {
-                try (Socket socket = new Socket()) {
-                    socket.connect(new InetSocketAddress(ip.address(), port), CONNECT_MILLIS);
-                    return;
-                } catch (IOException e) {
-                    reason = ErrorText.of(e);
-                }
-            } while (poller.next());
-            runner.report(
-                    "Warning: could not connect to %s, port %d: %s. If \"matriarchctl explain\" shows the address on the primary, a firewall blocks it, or the network ignores ARP, as most clouds do."
-                            .formatted(ip.host(), port, reason));
+                failure = new VirtualIpProbe(runner.ssh(), runner.facts()).failure();
+            } while (failure.isPresent() && poller.next());
+            failure.ifPresent(
+                    reason ->
+                            runner.report(
+                                    "Warning: could not connect to PostgreSQL at %s: %s. If \"matriarchctl explain\" shows the address on the primary, a firewall blocks it, or the network ignores ARP, as most clouds do."
+                                            .formatted(ip.host(), reason)));
         }
     }
 }

@@ -37,7 +37,7 @@ public record ClusterFiles(
 
     /** The password of a database's owner. */
     public String passwordOf(String owner) {
-        return PasswordFile.password(contents.get(PasswordFile.name(owner)));
+        return PasswordFile.password(owner, contents.get(PasswordFile.name(owner)));
     }
 
     /** The files that are missing on disk, or differ. */

@@ -128,9 +128,9 @@ public record Databases(List<Database> entries, Set<String> renewed) implements 
                     Files.exists(file) && !renewed.contains(owner)
                             ? EncodedText.readLimited(file)
                             : PasswordFile.text(owner, ClusterDefaults.newPassword());
-            if (PasswordFile.password(text).isEmpty()) {
+            if (PasswordFile.password(owner, text).isEmpty()) {
                 throw new CtlError(
-                        "\"%s\" has no password; write *:*:*:ROLE:PASSWORD, or run apply with --new-password"
+                        "\"%s\" has no password for that role; write *:*:*:ROLE:PASSWORD, or run apply with --new-password"
                                 .formatted(file));
             }
             files.put(PasswordFile.name(owner), text);

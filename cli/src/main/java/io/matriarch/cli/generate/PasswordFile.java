@@ -2,7 +2,6 @@ package io.matriarch.cli.generate;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -11,7 +10,7 @@ import java.util.regex.Pattern;
 public final class PasswordFile {
     private static final String FIELD = "(?:\\\\.|[^:\\\\\\r\\n])*+";
     private static final Pattern LINE =
-            Pattern.compile("(?m)^(?!#)(?:" + FIELD + ":){4}(" + FIELD + ")");
+            Pattern.compile("(?m)^(?!#)(?:" + FIELD + ":){3}(" + FIELD + "):(" + FIELD + ")");
 
     private PasswordFile() {}
 
@@ -24,9 +23,17 @@ public final class PasswordFile {
         return "*:*:*:%s:%s\n".formatted(owner.replaceAll("[:*\\\\]", "\\\\$0"), password);
     }
 
-    /** That of the first entry; empty text if there is none. */
-    public static String password(String text) {
-        Matcher line = LINE.matcher(text);
-        return line.find() ? line.group(1).replaceAll("\\\\(.)", "$1") : "";
+    /** That of the first entry for this role; empty text if there is none. */
+    public static String password(String owner, String text) {
+        return LINE.matcher(text)
+                .results()
+                .filter(line -> line.group(1).equals("*") || unescape(line.group(1)).equals(owner))
+                .map(line -> unescape(line.group(2)))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String unescape(String field) {
+        return field.replaceAll("\\\\(.)", "$1");
     }
 }

@@ -51,6 +51,10 @@ final class YamlMistakes {
                         leaves(child, first.getValueNode())
                                 .filter(it -> !kept.contains(it))
                                 .toList();
+                if (lost.stream().noneMatch(it -> it.contains(".name="))
+                        && !items(entry.getValueNode()).containsAll(items(first.getValueNode()))) {
+                    lost = List.of(child);
+                }
                 duplicates.add(new Duplicate(child, line(first), line(entry), lost));
             }
             if (SettingsFile.isSecret(child)
@@ -82,6 +86,19 @@ final class YamlMistakes {
                         list.getValue().stream().flatMap(item -> leaves(path, item)))
                 : entries(node).stream()
                         .flatMap(entry -> leaves(child(path, entry), entry.getValueNode()));
+    }
+
+    /** The texts and keys in a list; none for another node. */
+    private static List<String> items(Node node) {
+        return node instanceof SequenceNode list
+                ? list.getValue().stream()
+                        .flatMap(
+                                item ->
+                                        item instanceof ScalarNode value
+                                                ? Stream.of(value.getValue())
+                                                : leaves("", item))
+                        .toList()
+                : List.of();
     }
 
     private static List<NodeTuple> entries(Node node) {

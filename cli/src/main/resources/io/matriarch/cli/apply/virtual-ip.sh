@@ -31,6 +31,17 @@ virtual_ip_neighbor() {
     ip neighbor show to "$1" dev "$2" | sed -n 's/.*lladdr \([^ ]*\).*/\1/p' | fact neighbor
 }
 
+# virtual_ip_connect ADDRESS PORT: reports nothing on the host that has the address
+virtual_ip_connect() {
+    if command -v ip >/dev/null && ip -o address show to "$1" | grep -q .; then
+        return
+    elif timeout 2 bash -c ': <"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null; then
+        echo yes | fact connected
+    else
+        echo yes | fact failed
+    fi
+}
+
 # install_virtual_ip UNIT KEEPALIVED_CONF SCRIPT DATA_DIR
 install_virtual_ip() {
     # The old unit knows the old address.

@@ -33,11 +33,11 @@ class DatabasePlannerTest {
             none          | none     | no   | no    | CreateOwner Create      | ''
             ours current  | none     | yes  | no    | Create                  | ''
             ours current  | owned    | yes  | no    | ''                      | ''
-            ours stale    | owned    | yes  | no    | SetPassword             | need the new password
+            ours stale    | owned    | yes  | no    | ''                      | or use --new-password
             ours stale    | owned    | yes  | yes   | SetPassword             | need the new password
             ours stale    | owned    | no   | no    | refused                 | app.pgpass is missing
             ours stale    | owned    | no   | yes   | SetPassword             | need the new password
-            other stale   | none     | no   | no    | Create                  | so it keeps its password
+            other stale   | none     | no   | no    | Create                  | keeps its password
             other stale   | owned    | yes  | yes   | refused                 | use ALTER ROLE
             other current | other    | yes  | no    | ''                      | keeps its owner
             """)
@@ -93,11 +93,12 @@ class DatabasePlannerTest {
                     """
             '*:*:*:app:abc\r\n'              | abc
             '# a:b:c:d:e\n*:*:*:app:a b\n'   | a b
-            '*:*:*:a\\:p:x\\:y\\\\z:ignored' | 'x:y\\z'
+            'h\\:p:*:*:*:x\\:y\\\\z:ignored' | 'x:y\\z'
+            '*:*:*:other:x\n*:*:*:a\\pp:y'    | y
             abc                              | ''
             """)
     void readsThePasswordAsLibpqDoes(String text, String password) {
-        assertThat(PasswordFile.password(text)).isEqualTo(password);
+        assertThat(PasswordFile.password("app", text)).isEqualTo(password);
     }
 
     @Test

@@ -145,6 +145,8 @@ class PlannerTest {
 
     @Test
     void refusesToSkipWhereThatIsNotSafe() {
+        cluster.skipped = Set.of("a");
+        assertThat(plan(SAME).obstacles).anyMatch(it -> it.contains("a is the leader"));
         cluster.skipped = Set.of("c");
         assertThat(plan("a1 c3").obstacles)
                 .anyMatch(it -> it.contains("cannot be removed while c"));

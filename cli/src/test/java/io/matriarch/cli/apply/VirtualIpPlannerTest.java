@@ -104,6 +104,13 @@ class VirtualIpPlannerTest {
     }
 
     @Test
+    void warnsBeforeItRestartsTheServiceOfThePrimary() {
+        install();
+        hosts.get("h1").put("routes", "10.0.0.0/24 dev bond0");
+        assertThat(plan(SAME).warnings).anyMatch(it -> it.startsWith("a lacks the virtual IP"));
+    }
+
+    @Test
     void plansEachHostFromItsOwnFacts() {
         install();
         cluster.skipped = Set.of("c");
