@@ -1138,6 +1138,7 @@ components:
         restorable_from: {type: string, description: The earliest target time of a restore. The latest is the end of the WAL archive.}
         newest_backup: {type: string, description: The name of the newest usable backup.}
         newest_backup_at: {type: string, description: When that backup was finished.}
+        newest_listed_backup: {type: string, description: 'The name of the newest backup, even if it is on another timeline. full_backup_due is outdated if the repository has a newer one.'}
         error: {type: string, description: Why a repository could not be read.}
         full_backup_due: {type: boolean, description: 'There is no usable backup, or none since the last restore --promote or --rollback.'}
         testable: {type: boolean, description: A restore test can be run.}

@@ -26,13 +26,12 @@ class ApplyVirtualIpTest {
     private static final String WRITER =
             """
             cat >writer <<'END'
-            export PGUSER=app PGPASSWORD=app PGDATABASE=postgres PGCONNECT_TIMEOUT=3
-            export PGSSLMODE=verify-full PGSSLROOTCERT=demo/ca.crt
             for ((id = 1; ; id++)); do
-                timeout 10 /usr/lib/postgresql/15/bin/psql -qh "$(<address)" -c "insert into load values ($id)" && echo $id >>written
+                timeout 20 psql -q "$(<demo/app.uri)" -c "insert into load values ($id)" && echo $id >>written
                 sleep 0.5
             done
             END
+            psql "$(<demo/app.uri)" -c 'create table load (id int)'
             touch written
             setsid bash writer >/dev/null 2>&1 </dev/null &
             """;
@@ -95,12 +94,11 @@ class ApplyVirtualIpTest {
 
     private void setAddress(String address) throws Exception {
         hosts.edit(text -> text.replaceFirst("virtual_ip: .*", "virtual_ip: " + address));
-        hosts.on(ADMIN, "echo %s >address".formatted(address));
     }
 
     private void refusesBeforeAnyChange() throws Exception {
         hosts.admin(
-                "matriarchctl generate cluster demo node1=192.168.1.11 node2=192.168.1.12 node3=192.168.1.13 --virtual-ip 192.168.2.100/24");
+                "matriarchctl generate cluster demo node1=192.168.1.11 node2=192.168.1.12 node3=192.168.1.13 --database app --virtual-ip 192.168.2.100/24");
         assertThat(hosts.refused(APPLY)).contains("node1 (192.168.1.11) has no interface in the");
         setAddress("192.168.1.20");
         hosts.on("node3", "mv /usr/sbin/keepalived .");
@@ -116,12 +114,11 @@ class ApplyVirtualIpTest {
     private void start() throws Exception {
         setAddress(IPV4);
         log = new VirtualIpLog(hosts, IPV4, names);
-        assertThat(hosts.admin(APPLY)).contains("Success").doesNotContain("could not connect");
+        assertThat(hosts.admin(APPLY))
+                .contains("Success", "postgresql://app@" + IPV4 + ":5432/app?")
+                .doesNotContain("could not", "not verified");
         String primary = hosts.primary();
         log.isOn(primary);
-        hosts.sql(
-                primary,
-                "create role app login password 'app'; create table load (id int); alter table load owner to app");
         hosts.on(ADMIN, WRITER);
         writesGoOn();
         assertThat(hosts.admin(APPLY)).contains("Nothing to do");
@@ -137,8 +134,11 @@ class ApplyVirtualIpTest {
     private void switchesOverBesideOtherKeepalived() throws Exception {
         String old = hosts.primary();
         hosts.on(old, USERS_KEEPALIVED);
-        hosts.admin(
-                "matriarchctl generate cluster other solo=192.168.1.20 --virtual-ip 192.168.1.102; matriarchctl apply other --force");
+        // The admin host is this cluster's primary.
+        assertThat(
+                        hosts.admin(
+                                "matriarchctl generate cluster other solo=192.168.1.20 --virtual-ip 192.168.1.102; matriarchctl apply other --force"))
+                .doesNotContain("could not");
         log.hasStayed();
         hosts.admin(CTL + "switchover demo --force");
         failsOverFrom(old);
@@ -239,7 +239,8 @@ class ApplyVirtualIpTest {
         VirtualIpLog former = log;
         log = new VirtualIpLog(hosts, IPV6, names);
         assertThat(hosts.admin(APPLY))
-                .contains("can no longer connect to " + IPV4)
+                .contains(
+                        "can no longer connect to " + IPV4, "postgresql://app@[" + IPV6 + "]:5432/")
                 .doesNotContain("could not connect", "rolling restart");
         former.isNowhere();
         String old = hosts.primary();
@@ -305,7 +306,7 @@ class ApplyVirtualIpTest {
                         .atMost(Duration.ofMinutes(2))
                         .pollInterval(Duration.ofMillis(500))
                         .until(written, now -> now.size() > before + 1);
-        assertThat(hosts.sql(hosts.primary(), "select id from load").lines())
+        assertThat(hosts.sql(hosts.primary(), "\\c app\nselect id from load").lines())
                 .containsAll(acknowledged);
     }
 }

@@ -130,12 +130,12 @@ class BackupRepositoriesTest {
         apply("--switch-ca");
         assertThat(hosts.on(ADMIN, "cat /etc/matriarch/backup-demo/tls-ca.crt"))
                 .isNotEqualTo(oldCa);
-        hosts.admin(
-                CTL
-                        + "restore demo --to-end --promote --force; "
-                        + CTL
-                        + "restore demo --finish --force");
-        awaitBackups(ADMIN, 2);
+        // The newest backup is after the target, so it ends up on an abandoned timeline.
+        String target = hosts.sql(hosts.primary(), "select pg_create_restore_point('target')");
+        hosts.admin(TOOL + "--type=diff backup");
+        hosts.admin(CTL + "restore demo --promote --force --to-lsn " + target);
+        hosts.admin(CTL + "restore demo --finish --force");
+        awaitBackups(ADMIN, 3);
         assertThat(hosts.on(ADMIN, "journalctl -u matriarch-demo-backup -n 3"))
                 .contains("No backup is due")
                 .doesNotContain("Warning");
@@ -205,7 +205,8 @@ class BackupRepositoriesTest {
 
         hosts.on("node1", "chown postgres /mnt/shared");
         setSection("{path: /mnt/shared}");
-        assertThat(hosts.refused(APPLY)).contains("is on the own disk of node1");
+        assertThat(hosts.refused(APPLY))
+                .contains("node1 could not use the repository /mnt/shared: it is on a local disk");
         setSection("{path: /var/lib/pgbackrest, allow_local_disk: true}");
         assertThat(hosts.refused(APPLY)).contains("is not the same directory as on node1");
         setSection("{path: /mnt/shared, allow_local_disk: true}");
@@ -252,14 +253,14 @@ class BackupRepositoriesTest {
                 "{s3: {endpoint: '192.168.1.20:9000', bucket: demo-backups, access_key: demo-user, secret_key: wrong-secret},"
                         + " encryption_key: right-key, options: {repo1-storage-ca-file: /etc/s3.crt}}");
         assertThat(hosts.refused(APPLY))
-                .contains("could not read the repository", "403")
+                .contains("could not use the repository", "403")
                 .doesNotContain("wrong-secret");
         hosts.edit(text -> text.replace("wrong-secret", "right-secret"));
         assertThat(apply("")).contains(PASSED).doesNotContain("right-secret", "right-key");
         hosts.sql(hosts.primary(), "create table orders as select generate_series(1, 1000) id");
 
         hosts.edit(text -> text.replace("right-key", "wrong-key"));
-        assertThat(hosts.refused(APPLY)).contains("check encryption_key");
+        assertThat(hosts.refused(APPLY)).contains("check the encryption key");
         hosts.edit(text -> text.replace("wrong-key", "right-key"));
 
         String former = hosts.primary();

@@ -36,7 +36,9 @@ class BackupFaultsTest {
 
         assertThat(leader.request("GET", "/patroni", "").body())
                 .contains("\"full_backup_due\": false");
-        lab.restore("--to-end", "--promote").succeed();
+        lab.backUp(leader);
+        lab.members.shell("rm -r $(ls -d pgbackrest/backup/demo/2* | tail -n 1)");
+        assertThat(lab.restore("--to-end", "--promote").succeed()).contains("files were deleted");
         cluster.await(
                 "a due backup",
                 () ->

@@ -89,8 +89,13 @@ class UpgradeBackupTest {
                         "unexpected control version");
         assertThat(leader.logLines("on_major_upgrade_check: ").size() > 1).isEqualTo(withCallback);
 
+        // Like a backup that has not yet noticed that PostgreSQL has stopped.
+        String holdLock =
+                "setsid flock %s/lock/demo-backup.lock sh -c \"tail --pid=$$ -f /dev/null; sleep 15\" >/dev/null 2>&1 &"
+                        .formatted(lab.directory());
+        String binDir = withCallback ? UpgradeLab.binDir(14) : lab.binDirWith(14, holdLock);
         // Before version 15, pg_upgrade gives the tablespace another OID.
-        assertThat(lab.upgrade("--bin-dir", UpgradeLab.binDir(14), "--spare=node2").succeed())
+        assertThat(lab.upgrade("--bin-dir", binDir, "--spare=node2").succeed())
                 .doesNotContain("needs a new base backup");
         lab.upgrade("--finish").succeed();
         lab.verify(14, cluster.nodes());

@@ -25,13 +25,6 @@ record BackupChecks(Facts facts, BackupSection section, ApplyPlan plan) {
     void checkHosts(List<BackupHost> hosts) {
         for (BackupHost host : hosts) {
             host.get(Fact.ERROR).lines().forEach(error -> plan.refuse("%s: %s", host, error));
-            if (host.isMember()
-                    && host.has(Fact.LOCAL_DISK)
-                    && !section.repository().allowsLocalDisk()) {
-                plan.refuse(
-                        "%s is on the own disk of %s (%s), so the backups would be lost with that host; mount shared storage there, or set allow_local_disk: true",
-                        section.repository(), host, host.get(Fact.LOCAL_DISK));
-            }
             String trusted =
                     facts.files().of(facts.nodes().get(0).spec(), ClusterConfigs.CA_CERTIFICATE);
             if (host.has(Fact.CLUSTER_CA)
@@ -41,6 +34,14 @@ record BackupChecks(Facts facts, BackupSection section, ApplyPlan plan) {
                 plan.edits.add(
                         "%s backs up a cluster with this name and another CA; if that cluster is gone or is this one, use --overwrite"
                                 .formatted(host));
+            }
+            if (!host.isMember()
+                    && host.has(Fact.REPOSITORY)
+                    && !host.get(Fact.REPOSITORY).equals(section.repository().location())
+                    && hosts.stream().noneMatch(it -> it.isMember() && it.has(Fact.REPOSITORY))) {
+                plan.edits.add(
+                        "%s backs up a cluster with this name to %s, which would stop; choose another host or cluster name, or use --overwrite if that cluster is gone"
+                                .formatted(host, host.get(Fact.REPOSITORY)));
             }
             if (host.has(Fact.CRON) && !host.has(Fact.CHECKSUMS)) {
                 plan.warn(

@@ -2,6 +2,7 @@ package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.engine.restore.PgBackRestInfo;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -35,12 +36,14 @@ record BackupHost(
         REPOSITORY_HOST,
         /** The CA of the cluster that a repository host serves under this name. */
         CLUSTER_CA,
-        /** The TLS server is stopped or disabled, or runs a replaced program. */
+        /**
+         * The TLS server is stopped or disabled, runs a replaced program, or lacks its directory.
+         */
         SERVER_DUE,
         /** The timers that are enabled and running. */
         TIMERS,
         VERSION,
-        /** The type of the repository's file system, if that is on this host's own disk. */
+        /** The type of the repository's file system, if that is on a local disk. */
         LOCAL_DISK,
         /** The cron tables that mention pgBackRest. */
         CRON,
@@ -80,9 +83,17 @@ record BackupHost(
     }
 
     RepositoryListing listing() {
+        if (isMember()
+                && has(Fact.LOCAL_DISK)
+                && !wanted.orElseThrow().section().repository().allowsLocalDisk()) {
+            return RepositoryListing.unreadable(
+                    "it is on a local disk (%s), so the backups would be lost with that host; mount shared storage there, or set allow_local_disk: true"
+                            .formatted(get(Fact.LOCAL_DISK)));
+        }
         return has(Fact.INFO)
                 ? RepositoryListing.parse(get(Fact.INFO), get(Fact.DIRECTORIES))
-                : RepositoryListing.unreadable(get(Fact.UNREACHABLE) + get(Fact.UNREADABLE));
+                : RepositoryListing.unreadable(
+                        PgBackRestInfo.cause(get(Fact.UNREACHABLE) + get(Fact.UNREADABLE)));
     }
 
     /** The paths of the files to create, replace or delete. */
@@ -111,6 +122,14 @@ record BackupHost(
 
     boolean keepsConfig() {
         return changes().stream().noneMatch(it -> it.endsWith("/" + BackupSection.CONFIG));
+    }
+
+    /** Whether this member's new files would not fit those that the repository host has now. */
+    boolean changesProtocol() {
+        return isMember()
+                && has(Fact.CHECKSUMS)
+                && (!keepsConfig()
+                        || changes().stream().anyMatch(it -> it.endsWith("/tls-ca.crt")));
     }
 
     boolean needsInstall() {

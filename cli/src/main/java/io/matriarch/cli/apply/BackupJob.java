@@ -56,7 +56,7 @@ public record BackupJob(
         return AtOnce.ask(members, this::backups).stream()
                 .flatMap(Optional::stream)
                 .filter(BackupsDocument::fullBackupDue)
-                .flatMap(it -> it.newestBackup().stream())
+                .flatMap(it -> it.newestListedBackup().stream())
                 .collect(Collectors.toSet());
     }
 

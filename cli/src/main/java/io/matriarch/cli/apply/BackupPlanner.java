@@ -6,6 +6,7 @@ import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.Repository;
+import io.matriarch.engine.config.dynamic.ConfigText;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.RestoreTestResult;
 import java.nio.file.Path;
@@ -63,6 +64,15 @@ final class BackupPlanner implements SectionPlanner {
                         .anyMatch(node -> BackupChecks.archives(facts, node.host().config()));
     }
 
+    /** The timers start after the first backup, so they tell a repeated run that it was taken. */
+    private boolean isFirstRun() {
+        return wanted.stream().allMatch(BackupHost::needsTimers);
+    }
+
+    private Map<String, Object> dynamic() {
+        return facts.cluster().view().flatMap(ClusterView::config).orElse(Map.of());
+    }
+
     private boolean isOfAnotherDatabase() {
         Optional<String> stored = listing.flatMap(RepositoryListing::systemId);
         return stored.isPresent() && !stored.equals(facts.systemId());
@@ -114,6 +124,10 @@ final class BackupPlanner implements SectionPlanner {
                     .filter(BackupHost::isMember)
                     .forEach(host -> checks.checkSettings(node(host).orElseThrow(), host));
             checkRepository(plan);
+        } else if (hosts.stream().anyMatch(BackupPlanner::isFormer)
+                && ConfigText.flat(dynamic()).containsKey(Node.PARAMETERS + "archive_command")) {
+            plan.warn(
+                    "the archive_command of the dynamic configuration is in effect again; check that it works, or remove it and archive_mode");
         }
     }
 
@@ -127,10 +141,16 @@ final class BackupPlanner implements SectionPlanner {
         boolean outage =
                 isInUse()
                         && failing.stream()
-                                .anyMatch(host -> host.has(Fact.UNREACHABLE) || host.keepsConfig());
+                                .anyMatch(
+                                        host ->
+                                                host.has(Fact.UNREACHABLE)
+                                                        ? wanted.stream()
+                                                                .noneMatch(
+                                                                        BackupHost::changesProtocol)
+                                                        : host.keepsConfig());
         for (BackupHost host : failing) {
             String text =
-                    "%s could not read the repository %s: %s"
+                    "%s could not use the repository %s: %s"
                             .formatted(host, repository(), host.listing().error().orElseThrow());
             (outage ? plan.warnings : plan.obstacles)
                     .add(outage ? text + "; run apply again when it is back" : text);
@@ -138,11 +158,17 @@ final class BackupPlanner implements SectionPlanner {
         if (isOfAnotherDatabase() && !awaitsRestore()) {
             (isInUse() ? plan.warnings : plan.obstacles)
                     .add(
-                            "the stanza %s in %s belongs to another database, with the system ID %s; choose another path, or after a major upgrade run \"pgbackrest stanza-upgrade\""
+                            "the stanza %s in %s belongs to another database, with the system ID %s; choose another repository, or after a major upgrade or its rollback run this as postgres on the primary: %s --stanza=%1$s stanza-upgrade"
                                     .formatted(
                                             cluster.name(),
                                             repository(),
-                                            listing.orElseThrow().systemId().orElseThrow()));
+                                            listing.orElseThrow().systemId().orElseThrow(),
+                                            BackupSection.command(cluster)));
+        }
+        if (lacksStanza() && isInUse() && !isFirstRun()) {
+            plan.edits.add(
+                    "%s has no stanza %s, although the cluster archives to it; check that its storage is mounted, or use --overwrite to begin again without backups"
+                            .formatted(repository(), cluster.name()));
         }
         List<String> expiring =
                 listing.map(it -> it.expiring(now, section.orElseThrow().keepDays()))
@@ -158,19 +184,21 @@ final class BackupPlanner implements SectionPlanner {
     @Override
     public void beforeMembers(ApplyPlan plan) {
         boolean changing = isChanging();
-        if (changing && repository().isSharedDirectory() && wanted.size() > 1) {
-            plan.add(new BackupSteps.CheckSharing(repository(), wanted));
+        List<BackupHost> readers =
+                wanted.stream().filter(it -> it.listing().error().isEmpty()).toList();
+        if (changing && repository().isSharedDirectory() && readers.size() > 1) {
+            plan.add(new BackupSteps.CheckSharing(repository(), readers));
         }
         add(
                 plan,
                 BackupSteps.Install::new,
                 host -> wanted.contains(host) && !host.isMember() && host.needsInstall());
-        // Only the members' files tell a repeated run which host had the repository.
-        add(plan, BackupSteps.Remove::new, host -> isFormer(host) && section.isPresent());
-        add(plan, BackupSteps.Install::new, host -> host.isMember() && host.needsInstall());
         if (changing && repository().host().isPresent()) {
             add(plan, BackupSteps.CheckAccess::new, BackupHost::isMember);
         }
+        // Only the members' files tell a repeated run which host had the repository.
+        add(plan, BackupSteps.Remove::new, host -> isFormer(host) && section.isPresent());
+        add(plan, BackupSteps.Install::new, host -> host.isMember() && host.needsInstall());
         if (lacksStanza()) {
             memberWithData()
                     .ifPresent(host -> plan.add(new BackupSteps.CreateStanza(repository(), host)));
@@ -243,7 +271,8 @@ final class BackupPlanner implements SectionPlanner {
         // With --skip, the restart that turns archiving on is postponed.
         if (facts.isStandbyCluster() || !facts.skipped().isEmpty() && !isInUse()) {
             plan.warn(
-                    "no backup is taken now, because this is a standby cluster or a member is skipped");
+                    "no backup is taken now, because %s",
+                    facts.isStandbyCluster() ? "this is a standby cluster" : "a member is skipped");
             ready = false;
         }
         if (lacksStanza() && memberWithData().isEmpty()) {
@@ -252,30 +281,26 @@ final class BackupPlanner implements SectionPlanner {
                     .findFirst()
                     .ifPresent(host -> plan.add(new BackupSteps.CreateStanza(repository(), host)));
         }
-        // The timers start after the first backup, so they tell a repeated run that it was taken.
-        boolean first =
-                ready
-                        && (listing.get().needsRepair()
-                                || !isInUse()
-                                || wanted.stream().allMatch(BackupHost::needsTimers));
+        boolean first = ready && (listing.get().needsRepair() || !isInUse() || isFirstRun());
         if (first || ready && isChanging()) {
             plan.add(new BackupSteps.CheckArchiving(repository()));
         }
         if (first) {
-            plan.add(new BackupSteps.TakeBackup(repository()));
+            plan.add(
+                    new BackupSteps.TakeBackup(
+                            repository(), listing.get().newest().filter(any -> !isInUse())));
         }
         add(plan, BackupSteps.StartTimers::new, BackupHost::needsTimers);
-        Map<String, Object> dynamic =
-                facts.cluster().view().flatMap(ClusterView::config).orElse(Map.of());
+        RestoreTestResult tests = RestoreTestResult.in(dynamic());
         if (ready
                 && section.get().testDays() > 0
-                && (first || RestoreTestResult.in(dynamic).lastSuccess().isEmpty())) {
+                && (first || tests.lastSuccess().isEmpty() || tests.error().isPresent())) {
             plan.add(new BackupSteps.TestRestore());
         }
         if (awaitsRestore() && plan.has(Step.Start.class)) {
             plan.add(new BackupSteps.AwaitDaemons());
             plan.warn(
-                    "no member has data, and %s has backups of %s, so the members wait for a restore; if that cluster still runs, choose another path",
+                    "no member has data, and %s has backups of %s, so the members wait for a restore; if that cluster still runs, choose another repository or cluster name",
                     repository(), cluster.name());
         }
     }

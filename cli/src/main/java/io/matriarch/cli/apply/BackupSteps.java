@@ -1,6 +1,7 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Repository;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The steps of the section {@code backup}. */
 final class BackupSteps {
@@ -110,6 +112,7 @@ final class BackupSteps {
         }
     }
 
+    /** Uses the new files before they are installed, so a failure leaves archiving as it is. */
     record CheckAccess(List<BackupHost> members) implements Step {
         @Override
         public String title() {
@@ -118,7 +121,23 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            call(runner, members, "check_access");
+            ClusterSpec cluster = runner.facts().files().cluster();
+            AtOnce.ask(
+                    members,
+                    host ->
+                            BackupHost.call(
+                                    runner.ssh(),
+                                    cluster,
+                                    host.address(),
+                                    "check_access",
+                                    Stream.of(BackupSection.CONFIG, "tls-ca.crt", "tls.pem")
+                                            .map(
+                                                    name ->
+                                                            host.files()
+                                                                    .get(
+                                                                            BackupFiles.path(
+                                                                                    cluster, name)))
+                                            .toArray(String[]::new)));
         }
     }
 
@@ -146,21 +165,24 @@ final class BackupSteps {
         }
     }
 
-    record TakeBackup(Repository repository) implements Step {
+    /**
+     * @param outdated the newest backup, if the repository can lack the WAL after it
+     */
+    record TakeBackup(Repository repository, Optional<RepositoryListing.Backup> outdated)
+            implements Step {
         @Override
         public String title() {
-            return "take a backup, unless there is a current one";
+            return outdated.isPresent()
+                    ? "take a backup"
+                    : "take a backup, unless there is a current one";
         }
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
-            RepositoryListing listing =
-                    new BackupHost(
-                                    "",
-                                    "",
-                                    Optional.empty(),
-                                    callBackupHost(runner, repository, "take"))
-                            .listing();
+            RepositoryListing listing = take(runner, "take");
+            if (outdated.isPresent() && outdated.equals(listing.newest())) {
+                listing = take(runner, "take_now");
+            }
             String reason = listing.error().orElse("the primary may have changed");
             runner.report(
                     "the newest backup is "
@@ -168,6 +190,13 @@ final class BackupSteps {
                                     .orElseThrow(
                                             () -> new StepFailure("found no backup: " + reason))
                                     .label());
+        }
+
+        private RepositoryListing take(StepRunner runner, String function)
+                throws InterruptedException {
+            return new BackupHost(
+                            "", "", Optional.empty(), callBackupHost(runner, repository, function))
+                    .listing();
         }
     }
 

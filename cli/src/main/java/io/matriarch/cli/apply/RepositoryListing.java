@@ -1,7 +1,7 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.engine.codec.Fields;
-import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.restore.PgBackRestInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -9,8 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * What a pgBackRest repository has for one stanza, and what follows from that. Pure.
@@ -20,25 +18,12 @@ import java.util.regex.Pattern;
  * @param backups the oldest first
  */
 record RepositoryListing(Optional<String> error, Optional<String> systemId, List<Backup> backups) {
-    /** The status codes of {@code info} for a repository that could be read. */
-    private static final int LAST_READABLE_STATUS = 5;
-
-    private static final Pattern S3_MESSAGE = Pattern.compile("<Message>([^<]*)");
-    private static final Pattern UNDECODABLE =
-            Pattern.compile("(Crypto|Format)Error] unable to load info file");
-
     /**
      * @param usable it is of the present database, and neither it nor its full backup was deleted
      */
     record Backup(String label, boolean full, Instant end, boolean deleted, boolean usable) {}
 
-    /** Keeps only the cause, because the rest can be a whole HTTP request. */
-    static RepositoryListing unreadable(String message) {
-        Matcher s3 = S3_MESSAGE.matcher(message);
-        String reason =
-                message.strip().lines().findFirst().orElse("no reason was given")
-                        + (s3.find() ? " " + s3.group(1) : "")
-                        + (UNDECODABLE.matcher(message).find() ? " check encryption_key" : "");
+    static RepositoryListing unreadable(String reason) {
         return new RepositoryListing(Optional.of(reason), Optional.empty(), List.of());
     }
 
@@ -47,11 +32,10 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
      * @param directories the output of {@code repo-ls backup/STANZA}
      */
     static RepositoryListing parse(String info, String directories) {
-        // With a wrong key, the message quotes decrypted bytes, which pgBackRest does not escape.
-        Fields stanza = new Fields(Json.objects(info.replaceAll("\\p{Cntrl}", " ")).get(0));
-        Fields status = stanza.children("repo").get(0).child("status");
-        if (status.integer("code") > LAST_READABLE_STATUS) {
-            return unreadable(status.required("message"));
+        Fields stanza = PgBackRestInfo.stanza(info);
+        Optional<String> error = PgBackRestInfo.error(stanza.children("repo").get(0));
+        if (error.isPresent()) {
+            return unreadable(error.get());
         }
         Optional<Fields> database =
                 stanza.children("db").stream()
@@ -80,8 +64,7 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
                 Instant.ofEpochSecond(backup.child("timestamp").number("stop").orElseThrow()),
                 !present.contains(label),
                 backup.child("database").integer("id") == database
-                        && present.contains(label)
-                        && present.containsAll(backup.texts("reference")));
+                        && PgBackRestInfo.isComplete(backup, present));
     }
 
     Optional<Backup> newest() {

@@ -3,6 +3,7 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.VirtualIp;
+import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -74,9 +74,14 @@ public record BackupSection(
     }
 
     static Optional<Integer> number(Fields fields, String key, int least, int most) {
-        Optional<Integer> number = fields.optional(key, Integer.class);
-        if (number.filter(it -> it < least || it > most).isPresent()) {
-            throw fields.error(key, "must be from %d to %d".formatted(least, most));
+        // YAML reads 08 as text.
+        Optional<String> text = Optional.ofNullable(fields.values().get(key)).map(String::valueOf);
+        Optional<Integer> number =
+                text.filter(it -> it.matches("\\d{1,9}"))
+                        .map(Integer::valueOf)
+                        .filter(it -> it >= least && it <= most);
+        if (text.isPresent() && number.isEmpty()) {
+            throw fields.error(key, "must be a whole number from %d to %d".formatted(least, most));
         }
         return number;
     }
@@ -89,7 +94,7 @@ public record BackupSection(
         values.forEach(
                 (name, value) -> {
                     if (!name.matches("[a-z0-9-]+") || MANAGED_OPTION.matcher(name).matches()) {
-                        throw fields.error(name, "is set by apply, or is no option of pgBackRest");
+                        throw fields.error(name, "is set by apply, or is not a pgBackRest option");
                     }
                     options.put(
                             name,
@@ -117,7 +122,7 @@ public record BackupSection(
         for (ClusterNode member : cluster.members()) {
             if (repository.host().equals(Optional.of(member.host()))) {
                 throw new CtlError(
-                        "The backup host %s is the member %s, so one failure would lose the database and its backups; name another host or a witness"
+                        "The backup host %s is the member %s, so one failure would lose the database and its backups; name another host"
                                 .formatted(member.host(), member.name()));
             }
         }
@@ -140,9 +145,19 @@ public record BackupSection(
                                 "archive_mode", "on",
                                 "archive_timeout", "60s",
                                 "archive_command", tool + " archive-push %p"),
-                        // A promotion waits for this command, which by default retries for 60 s.
                         "recovery_conf",
-                        Map.of("restore_command", tool + " --io-timeout=1 archive-get %f %p")));
+                        Map.of("restore_command", restoreCommand(tool))));
+    }
+
+    /**
+     * A promotion waits for this command. By default it retries a connection for 60 s, and waits
+     * for a hung mount without a limit. PostgreSQL would stop at an exit code above 125.
+     */
+    private String restoreCommand(String tool) {
+        String get = tool + " --io-timeout=1 archive-get %f %p";
+        return repository.isSharedDirectory()
+                ? "timeout --foreground --signal=KILL 5 " + get + " || exit 1"
+                : get;
     }
 
     @Override

@@ -30,7 +30,8 @@ import org.yaml.snakeyaml.resolver.Resolver;
  */
 public record SettingsFile(Map<String, Object> values, Places places) {
     private static final Pattern SECRET_KEY =
-            Pattern.compile(".*password|token|(secret|access|encryption)_key");
+            Pattern.compile(
+                    ".*password|token|(secret|access|encryption)_key|repo\\d+-.*-(pass|key|key-secret|token)");
     private static final Set<String> NAME_KEYS =
             Set.of("username", "name", "cluster", "site", "owner");
 

@@ -150,8 +150,8 @@ public record Restore(CtlSession session, RestoreOptions options, String id) imp
     }
 
     /**
-     * Nobody reads the output of a timer. So if no standby passes the check, the best one runs the
-     * test regardless, and records why it fails.
+     * The operator does not see the output of a timer. So if no standby passes the check, the best
+     * one runs the test regardless, and records why it fails.
      */
     private RestoreOrder scheduledTest(RestorePlanner planner, Plan plan) {
         List<String> hosts = planner.testCandidates();

@@ -14,8 +14,9 @@ backup() {
     "backup_$function" "$@"
 }
 
+# $limit is in seconds; 0 means none.
 as_postgres() {
-    runuser -u postgres -- "$@"
+    runuser -u postgres -- timeout --foreground --signal=KILL "${limit:-0}" "$@"
 }
 
 tool() {
@@ -37,6 +38,9 @@ is_on() {
 
 # backup_facts [TLS_PORT CONFIG REPOSITORY_DIRECTORY BIN_DIR DATA_DIR CONFIG_DIR]; each is empty where it does not apply
 backup_facts() {
+    # The repository can be on a mount that hangs. That must not block this call or later ones.
+    exec 9<&-
+    limit=30
     backup_files | xargs -r sha256sum | fact checksums
     [ ! -e "$checksums" ] || fact installed_checksums <"$checksums"
     [ ! -e "$tool_config" ] || sed -n 's/^# Repository: //p' "$tool_config" | fact repository
@@ -49,6 +53,10 @@ backup_facts() {
             return
         fi
     done
+    if [ ! -e "$tool_config" ] && ! matriarchctl backup-if-due --help >/dev/null 2>&1; then
+        echo "the package matriarch is too old for the section \"backup\"; update it" | fact error
+        return
+    fi
     pgbackrest version | fact version
     grep -rlsE '^[^#]*pgbackrest ' /etc/crontab /etc/cron.d /var/spool/cron | fact cron
     for timer in $(backup_files | grep '\.timer$'); do
@@ -56,14 +64,19 @@ backup_facts() {
     done
     [ -z "$1" ] || server_facts "$1"
     [ -z "$5" ] || archive_facts "${4:+$4/}postgres" "$5" "${6:-$5}"
-    [ -z "$3" ] || directory_facts "$3" "$5"
+    [ -z "$3" ] || directory_facts "$3" "$5" || return 0
     if [ -n "$2" ]; then
-        tool_config=$work/pgbackrest.conf
-        printf %s "$2" >"$tool_config"
-        chgrp postgres "$work" "$tool_config"
-        chmod g+rX "$work" "$tool_config"
+        use_without_installing "$2"
         list_repository
     fi
+}
+
+# use_without_installing CONFIG: also lets postgres read the other files in $work
+use_without_installing() {
+    tool_config=$work/pgbackrest.conf
+    printf %s "$1" >"$tool_config"
+    chgrp -R postgres "$work"
+    chmod -R g+rX "$work"
 }
 
 server_facts() {
@@ -90,14 +103,15 @@ archive_facts() {
     [ -z "$(as_postgres "$1" -D "$3" -C archive_command 2>/dev/null)" ] || echo yes | fact archive_command
 }
 
-# directory_facts DIRECTORY DATA_DIR; only a repository host creates a missing directory
+# directory_facts DIRECTORY DATA_DIR: fails if the directory is unusable. A repository host creates a missing one.
 directory_facts() {
-    if [ ! -e "$1" ] && [ -z "$2" ]; then
-        return
+    if [ -z "$2" ] && [ ! -e "$1" ]; then
+        echo yes | fact server_due
     elif ! as_postgres test -d "$1" -a -w "$1"; then
-        echo "the user postgres cannot write to $1; create or mount it with that owner" | fact error
+        echo "the user postgres cannot write to $1; create or mount it with that owner" | fact unreadable
+        return 1
     else
-        findmnt --noheadings --output FSTYPE --target "$1" | tail -n 1 | grep -xE 'ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay' | fact local_disk
+        as_postgres findmnt --noheadings --output FSTYPE --target "$1" | tail -n 1 | grep -xE 'ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay' | fact local_disk
     fi
 }
 
@@ -108,7 +122,7 @@ list_repository() {
         [ ! -e "$work/directories" ] || fact directories <"$work/directories"
         sed -n 's/.*WARN: configuration file contains \(.*option.*\)/pgBackRest reports an \1/p' "$work/errors" | fact error
     else
-        fact unreadable <"$work/errors"
+        echo "no response within 30 s" | cat "$work/errors" - | fact unreadable
     fi
 }
 
@@ -116,7 +130,7 @@ list_repository() {
 backup_install() {
     [ -z "$1" ] || [ -e "$1" ] || install -d -m 750 -o postgres -g postgres "$1"
     shift
-    # Without checksums, the next run repeats this step, and takes no file for edited.
+    # Without checksums, the next run repeats this step, and treats no file as edited.
     rm -f "$checksums"
     : >"$work/wanted"
     [ $# = 0 ] || (umask 022 && mkdir -p "$directory")
@@ -160,8 +174,13 @@ backup_delete_probe() {
     as_postgres rm -f "$1"
 }
 
+# backup_check_access CONFIG CA CERTIFICATE
 backup_check_access() {
-    tool --io-timeout=20 repo-ls >/dev/null || fail "(check the firewall, and \"journalctl -u $server\" on the repository host)"
+    printf %s "$2" >"$work/tls-ca.crt"
+    printf %s "$3" >"$work/tls.pem"
+    use_without_installing "$1"
+    tool --io-timeout=20 --repo1-host-ca-file="$work/tls-ca.crt" --repo1-host-cert-file="$work/tls.pem" \
+        --repo1-host-key-file="$work/tls.pem" repo-ls >/dev/null || fail "(check the firewall, and \"journalctl -u $server\" on the repository host)"
 }
 
 # It reads only pg_control, so a standby can do it too.
@@ -177,6 +196,12 @@ backup_take() {
     # Other calls need not wait for the backup.
     exec 9<&-
     systemctl start "$units-backup.service" || fail "$(journalctl --unit "$units-backup.service" --lines 15 --output cat)"
+    list_repository
+}
+
+backup_take_now() {
+    exec 9<&-
+    tool --type=diff backup
     list_repository
 }
 

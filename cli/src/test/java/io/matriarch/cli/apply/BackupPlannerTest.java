@@ -149,12 +149,12 @@ class BackupPlannerTest {
                 row(
                         "a running cluster",
                         t -> {},
-                        "Install Install CheckAccess CreateStanza restart " + rest,
+                        "Install CheckAccess Install CreateStanza restart " + rest,
                         ""),
                 row(
                         "a new cluster",
                         BackupPlannerTest::loseAllMembers,
-                        "Install Install CheckAccess start CreateStanza " + rest,
+                        "Install CheckAccess Install start CreateStanza " + rest,
                         "new, empty database"),
                 row(
                         "a shared directory",
@@ -164,7 +164,7 @@ class BackupPlannerTest {
                 row(
                         "a skipped member",
                         t -> t.cluster.skipped = Set.of("c"),
-                        "Install Install CheckAccess CreateStanza StartTimers",
+                        "Install CheckAccess Install CreateStanza StartTimers",
                         "no backup is taken now"),
                 row(
                         "existing backups",
@@ -172,7 +172,7 @@ class BackupPlannerTest {
                             t.stanza = SYSTEM_ID;
                             t.backups = "F01T02:00 D02T02:00 F05T02:00";
                         },
-                        "Install Install CheckAccess restart " + rest,
+                        "Install CheckAccess Install restart " + rest,
                         "deletes these backups and their WAL: F01T02:00, D02T02:00"),
                 row(
                         "an own archive_command, overwritten",
@@ -181,7 +181,7 @@ class BackupPlannerTest {
                             t.on("h6").put("cron", "/etc/cron.d/pgbackrest");
                             t.overwrite = true;
                         },
-                        "Install Install CheckAccess CreateStanza restart " + rest,
+                        "Install CheckAccess Install CreateStanza restart " + rest,
                         "/etc/cron.d/pgbackrest on h6"));
     }
 
@@ -196,7 +196,7 @@ class BackupPlannerTest {
                 later(
                         "a stopped server",
                         t -> t.on("h2").put("server_due", "yes"),
-                        "Install CheckAccess CheckArchiving",
+                        "CheckAccess Install CheckArchiving",
                         "units on b"),
                 later(
                         "an interrupted first backup",
@@ -209,6 +209,40 @@ class BackupPlannerTest {
                         "TestRestore",
                         ""),
                 later(
+                        "a failed test",
+                        t ->
+                                t.cluster.dynamic.put(
+                                        "restore_test", Map.of("last_success", 1, "error", "x")),
+                        "TestRestore",
+                        ""),
+                row(
+                        "a new member while the share is not mounted",
+                        t -> {
+                            t.use("/mnt");
+                            t.apply();
+                            t.nodes = "a1 b2 c3 d4";
+                            Stream.of("h1", "h2", "h3", "h4")
+                                    .forEach(host -> t.on(host).put("local_disk", "xfs"));
+                        },
+                        "Install start StartTimers",
+                        "mount shared storage"),
+                later(
+                        "an earlier repository",
+                        t -> {
+                            t.use("h6:/srv");
+                            t.backups = "F20T03:00";
+                        },
+                        "Install CheckAccess Install CheckArchiving TakeBackup TestRestore",
+                        "take a backup\n"),
+                later(
+                        "an earlier archive_command",
+                        t -> {
+                            t.cluster.sections = List.of();
+                            t.cluster.dynamic.putAll(parameter("archive_command", "cp"));
+                        },
+                        "restart Remove Remove",
+                        "is in effect again"),
+                later(
                         "a deleted backup",
                         t -> t.backups += "x",
                         "CheckArchiving TakeBackup TestRestore",
@@ -216,12 +250,12 @@ class BackupPlannerTest {
                 later(
                         "a replaced host",
                         t -> t.nodes = "a1 b2 c4",
-                        "Install Install CheckAccess Remove start CheckArchiving StartTimers",
+                        "Install CheckAccess Install Remove start CheckArchiving StartTimers",
                         "units from h3"),
                 later(
                         "a new name on the same host",
                         t -> t.nodes = "a1 b2 d3",
-                        "Install CheckAccess start CheckArchiving",
+                        "CheckAccess Install start CheckArchiving",
                         ""),
                 later(
                         "a new member during an outage",
@@ -253,7 +287,7 @@ class BackupPlannerTest {
                 later(
                         "all members lost",
                         BackupPlannerTest::loseAllMembers,
-                        "Install CheckAccess start StartTimers AwaitDaemons",
+                        "CheckAccess Install start StartTimers AwaitDaemons",
                         "wait for a restore"));
     }
 
@@ -299,7 +333,7 @@ class BackupPlannerTest {
                         "an unreachable host",
                         t -> t.on("h6").put("unreachable", "timed out"),
                         "",
-                        "h6 could not read the repository"),
+                        "h6 could not use the repository"),
                 row("another database", t -> t.stanza = "42", "", "belongs to another database"),
                 row(
                         "a stanza without backups",
@@ -321,7 +355,7 @@ class BackupPlannerTest {
                             t.on("h3").put("local_disk", "xfs");
                         },
                         "",
-                        "own disk of c (xfs)"),
+                        "c could not use the repository /mnt: it is on a local disk (xfs)"),
                 row(
                         "a command in PostgreSQL's files",
                         t -> t.on("h1").put("archive_command", "yes"),
@@ -358,6 +392,32 @@ class BackupPlannerTest {
                         "",
                         CONFIG + " on h6 was edited"),
                 later(
+                        "an emptied repository",
+                        t -> {
+                            t.stanza = "";
+                            t.backups = "";
+                        },
+                        "",
+                        "check that its storage is mounted"),
+                later(
+                        "a copy of the cluster",
+                        t -> {
+                            t.loseAllMembers();
+                            t.use("h6:/srv");
+                            t.stanza = "";
+                            t.backups = "";
+                        },
+                        "",
+                        "which would stop"),
+                later(
+                        "a new CA during an outage",
+                        t -> {
+                            t.on("h6").put("unreachable", "timed out");
+                            t.on("h1").put("checksums", "0  /x/tls-ca.crt");
+                        },
+                        "",
+                        "timed out"),
+                later(
                         "a wrong new path",
                         t -> {
                             t.use("h6:/srv");
@@ -372,7 +432,7 @@ class BackupPlannerTest {
                             t.on("h6").put("unreadable", "denied");
                         },
                         "",
-                        "could not read the repository"));
+                        "could not use the repository"));
     }
 
     @ParameterizedTest(name = "{0}")

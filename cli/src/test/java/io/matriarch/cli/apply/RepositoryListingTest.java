@@ -124,7 +124,7 @@ class RepositoryListingTest {
             quoteCharacter = '~',
             textBlock =
                     """
-                    [FormatError] unable to load info file 'a':\\nline 1: \5\25x | [FormatError] unable to load info file 'a': check encryption_key
+                    [FormatError] unable to load info file 'a':\\nline 1: \5\25x | [FormatError] unable to load info file 'a': check the encryption key
                     [CryptoError] unable to verify certificate                  | [CryptoError] unable to verify certificate
                     failed with 404:\\nhost: h\\n<Message>No bucket</Message>   | failed with 404: No bucket
                     """)

@@ -65,7 +65,10 @@ class VirtualIpPlannerTest {
         ApplyPlan plan = plan(nodes);
         assertThat(plan.obstacles).isEmpty();
         return plan.titles().stream()
-                .filter(it -> it.matches("(set up|remove the s|check that this|start|stop).*"))
+                .filter(
+                        it ->
+                                it.matches(
+                                        "(set up|remove the s|check that PostgreSQL|start|stop).*"))
                 .map(it -> it.replaceAll("^(set up|remove).* (on|from) ", "$1 ").replace(", ", ""))
                 .map(it -> it.replaceAll("^(check|stop) .*", "$1"))
                 .collect(Collectors.joining(", "));

@@ -64,6 +64,11 @@ class BackupSectionTest {
                 .containsExactly(14, 2, 7);
     }
 
+    @Test
+    void anHourMayHaveALeadingZero() throws IOException {
+        assertThat(read("{host: h9, hour: 08}").hour()).isEqualTo(8);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -79,9 +84,9 @@ class BackupSectionTest {
                     {path: backups}                                | must be an absolute path
                     {path: /}                                      | must be an absolute path
                     {path: /a/../b}                                | must be an absolute path
-                    {path: /a, keep_days: 0}                       | must be from 1 to
-                    {path: /a, keep_days: 2 weeks}                 | must be a number
-                    {path: /a, hour: 24}                           | must be from 0 to 23
+                    {path: /a, keep_days: 0}                       | must be a whole number from 1 to
+                    {path: /a, keep_days: 2 weeks}                 | must be a whole number
+                    {path: /a, hour: 24}                           | must be a whole number from 0 to 23
                     {path: /a, encryption_key: null}               | "encryption_key" of backup is missing
                     {path: /a, encryption_key: "hidden\\nb=c"}     | must be one line
                     {path: /a, options: {repo1-path: /b}}          | is set by apply

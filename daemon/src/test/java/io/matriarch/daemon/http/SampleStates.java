@@ -78,6 +78,7 @@ final class SampleStates {
                                             "20261123-012600F")),
                             Optional.of("could not read repo2"),
                             List.of(),
+                            Optional.of("20261123-020000F"),
                             Optional.empty()),
                     Optional.of(TIME),
                     Duration.ZERO);

@@ -40,6 +40,8 @@ public record BackupState(
      * @param error why a repository is unreadable; there is still a window if another one has
      *     backups
      * @param deleted the backups that the tool lists although their files are gone
+     * @param newestListed the label of the newest backup that has its files, even if it does not
+     *     count
      * @param rejected why the newest backup does not count, if none does
      */
     public record Listing(
@@ -47,9 +49,16 @@ public record BackupState(
             Optional<Window> window,
             Optional<String> error,
             List<String> deleted,
+            Optional<String> newestListed,
             Optional<String> rejected) {
         public static Listing unknown(Optional<String> error) {
-            return new Listing(Phase.UNKNOWN, Optional.empty(), error, List.of(), Optional.empty());
+            return new Listing(
+                    Phase.UNKNOWN,
+                    Optional.empty(),
+                    error,
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty());
         }
     }
 

@@ -31,32 +31,36 @@ final class BackupCatalog {
         known.keySet().retainAll(labels);
         Optional<String> error =
                 tool.unreadableRepositories().stream().findFirst().map("could not read "::concat);
+        Optional<String> newestListed = labels.stream().findFirst();
         Optional<Backup> newest = firstUsable(tool, labels, objection);
         if (newest.isEmpty()) {
             Optional<String> rejected =
-                    labels.stream()
-                            .findFirst()
-                            .flatMap(
-                                    label ->
-                                            objection
-                                                    .apply(known.get(label))
-                                                    .map(
-                                                            ("the newest backup is "
-                                                                            + label
-                                                                            + ", but ")
-                                                                    ::concat));
+                    newestListed.flatMap(
+                            label ->
+                                    objection
+                                            .apply(known.get(label))
+                                            .map(
+                                                    ("the newest backup is " + label + ", but ")
+                                                            ::concat));
             return new Listing(
                     tool.isBackupRunning() ? Phase.FIRST_BACKUP_RUNNING : Phase.NO_BACKUP,
                     Optional.empty(),
                     error,
                     deleted,
+                    newestListed,
                     rejected);
         }
         Collections.reverse(labels);
         Backup oldest = firstUsable(tool, labels, objection).orElseThrow();
         Window window =
                 new Window(oldest.finishedAt(), newest.get().finishedAt(), newest.get().label());
-        return new Listing(Phase.RESTORABLE, Optional.of(window), error, deleted, Optional.empty());
+        return new Listing(
+                Phase.RESTORABLE,
+                Optional.of(window),
+                error,
+                deleted,
+                newestListed,
+                Optional.empty());
     }
 
     private Optional<Backup> firstUsable(

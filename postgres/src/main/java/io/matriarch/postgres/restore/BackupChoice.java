@@ -98,7 +98,12 @@ final class BackupChoice {
         if (labels.isEmpty()) {
             throw new IOException("the repository has no complete backup; check restore.name");
         }
+        List<String> deleted = named.isPresent() ? List.of() : tool.deletedBackups();
         for (String label : labels) {
+            if (deleted.contains(label)) {
+                rejections.add(new Rejection(label, "its files were deleted"));
+                continue;
+            }
             if (named.isPresent() && !named.get().equals(label)) {
                 rejections.add(new Rejection(label, "--backup names another one"));
                 continue;

@@ -1,9 +1,9 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.codec.Fields;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.restore.PgBackRestInfo;
 import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
@@ -19,9 +19,6 @@ import java.util.stream.Stream;
 
 /** Calls pgBackRest. */
 final class PgBackRest implements BackupTool {
-    /** The status codes of {@code info} for a repository that could be read. */
-    private static final int LAST_READABLE_STATUS = 5;
-
     /**
      * Options in pgbackrest.conf could otherwise send files to live directories, or leave some out.
      */
@@ -60,7 +57,7 @@ final class PgBackRest implements BackupTool {
     private Fields info(String... options) throws IOException {
         List<String> words = words("info", "--output=json", "--log-level-console=error");
         words.addAll(List.of(options));
-        return new Fields(Json.objects(programs.query(words)).get(0));
+        return PgBackRestInfo.stanza(programs.query(words));
     }
 
     /** The output of {@code info}, as of the last call of {@link #labels}. */
@@ -76,12 +73,9 @@ final class PgBackRest implements BackupTool {
         overview = Optional.empty();
         Fields info = overview();
         for (Fields repository : info.children("repo")) {
-            Fields status = repository.child("status");
-            if (status.integer("code") > LAST_READABLE_STATUS
-                    && info.children("backup").isEmpty()) {
-                throw new IOException(
-                        "pgBackRest could not read its repository: "
-                                + ProgramRunner.excerpt(status.required("message")));
+            Optional<String> error = PgBackRestInfo.error(repository);
+            if (error.isPresent() && info.children("backup").isEmpty()) {
+                throw new IOException("pgBackRest could not read its repository: " + error.get());
             }
         }
         return Optional.of(
@@ -94,9 +88,7 @@ final class PgBackRest implements BackupTool {
     @Override
     public List<String> unreadableRepositories() throws IOException {
         return overview().children("repo").stream()
-                .filter(
-                        repository ->
-                                repository.child("status").integer("code") > LAST_READABLE_STATUS)
+                .filter(repository -> PgBackRestInfo.error(repository).isPresent())
                 .map(repository -> "repo" + repository.integer("key"))
                 .toList();
     }
@@ -133,7 +125,6 @@ final class PgBackRest implements BackupTool {
         return overview().child("status").child("lock").child("backup").truthy("held");
     }
 
-    /** The output of {@code info} comes from an index, which only the next backup corrects. */
     @Override
     public List<String> deletedBackups() throws IOException {
         Map<Integer, List<String>> directories = new HashMap<>();
@@ -152,9 +143,7 @@ final class PgBackRest implements BackupTool {
                                 .lines()
                                 .toList());
             }
-            List<String> present = directories.get(repository);
-            if (!present.contains(backup.required("label"))
-                    || !present.containsAll(backup.texts("reference"))) {
+            if (!PgBackRestInfo.isComplete(backup, directories.get(repository))) {
                 deleted.add(backup.required("label"));
             }
         }

@@ -21,6 +21,12 @@ import java.util.Optional;
 record StanzaUpgrade(Installation installation, RestoreConfig config) {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
+    /** The exit code while a backup holds the lock. */
+    private static final int LOCKED = 50;
+
+    /** A backup notices within 30 s that PostgreSQL has stopped, and then fails. */
+    private static final int LOCK_ATTEMPTS = 45;
+
     /** Empty unless the member archives with pgBackRest, and has no callback for upgrades. */
     static Optional<StanzaUpgrade> of(Installation installation) {
         return installation
@@ -79,8 +85,13 @@ record StanzaUpgrade(Installation installation, RestoreConfig config) {
             Cancellation cancellation)
             throws IOException {
         words.addAll(List.of("--no-online", command));
-        Commands.Result result =
-                installation.commands().run(words, environment, LIMIT, cancellation);
+        Commands.Result result;
+        int attempts = 0;
+        do {
+            result = installation.commands().run(words, environment, LIMIT, cancellation);
+        } while (result.code() == LOCKED
+                && ++attempts < LOCK_ATTEMPTS
+                && cancellation.pause(Duration.ofSeconds(1)));
         if (!result.ok()) {
             throw ProgramRunner.failure("pgbackrest " + command, result.code(), result.output());
         }

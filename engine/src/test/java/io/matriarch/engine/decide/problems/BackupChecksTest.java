@@ -37,6 +37,7 @@ class BackupChecksTest {
                         .filter(any -> phase == Phase.RESTORABLE),
                 Optional.ofNullable(error),
                 List.of(deleted),
+                Optional.empty(),
                 Optional.empty());
     }
 
