@@ -31,6 +31,8 @@ record BackupHost(
         CHECKSUMS,
         /** The same, from when they were installed. */
         INSTALLED_CHECKSUMS,
+        /** Of the directory with these files. It is the same under each name of the host. */
+        DIRECTORY_ID,
         /** The location of the repository in the installed files. */
         REPOSITORY,
         REPOSITORY_HOST,

@@ -34,8 +34,8 @@ final class BackupPlanner implements SectionPlanner {
         this.facts = facts;
         this.cluster = facts.files().cluster();
         this.section = cluster.section(BackupSection.class);
-        this.hosts = hosts;
         this.wanted = hosts.stream().filter(host -> host.wanted().isPresent()).toList();
+        this.hosts = hosts.stream().filter(host -> !isFormerName(host)).toList();
         this.now = now;
         this.listing =
                 wanted.stream()
@@ -43,6 +43,17 @@ final class BackupPlanner implements SectionPlanner {
                         .map(BackupHost::listing)
                         .filter(it -> it.error().isEmpty())
                         .findFirst();
+    }
+
+    /** Whether this is an earlier name or address of a host that keeps its files. */
+    private boolean isFormerName(BackupHost host) {
+        return host.wanted().isEmpty()
+                && host.has(Fact.DIRECTORY_ID)
+                && wanted.stream()
+                        .anyMatch(
+                                it ->
+                                        it.get(Fact.DIRECTORY_ID)
+                                                .equals(host.get(Fact.DIRECTORY_ID)));
     }
 
     private Repository repository() {
@@ -156,14 +167,19 @@ final class BackupPlanner implements SectionPlanner {
                     .add(outage ? text + "; run apply again when it is back" : text);
         }
         if (isOfAnotherDatabase() && !awaitsRestore()) {
-            (isInUse() ? plan.warnings : plan.obstacles)
-                    .add(
-                            "the stanza %s in %s belongs to another database, with the system ID %s; choose another repository, or after a major upgrade or its rollback run this as postgres on the primary: %s --stanza=%1$s stanza-upgrade"
-                                    .formatted(
-                                            cluster.name(),
-                                            repository(),
-                                            listing.orElseThrow().systemId().orElseThrow(),
-                                            BackupSection.command(cluster)));
+            String text =
+                    "the stanza %s in %s belongs to another database, with the system ID %s"
+                            .formatted(
+                                    cluster.name(),
+                                    repository(),
+                                    listing.orElseThrow().systemId().orElseThrow());
+            if (isInUse()) {
+                plan.warn(
+                        "%s; after a major upgrade or its rollback, run this as postgres on the primary: %s --stanza=%s stanza-upgrade",
+                        text, BackupSection.command(cluster), cluster.name());
+            } else {
+                plan.refuse("%s; choose another repository", text);
+            }
         }
         if (lacksStanza() && isInUse() && !isFirstRun()) {
             plan.edits.add(

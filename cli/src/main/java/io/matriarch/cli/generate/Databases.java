@@ -34,10 +34,12 @@ public record Databases(List<Database> entries, Set<String> renewed) implements 
                                     .formatted(Json.compact(text)));
                 }
             }
-            if (name.matches("template[01]|postgres") || owner.matches("pg_.*|public|none")) {
+            boolean reserved = name.matches("template[01]|postgres");
+            if (reserved || owner.matches("pg_.*|public|none")) {
                 throw new CtlError(
-                        "Cannot create the database \"%s\" with the owner \"%s\": PostgreSQL reserves one of these names; choose another"
-                                .formatted(name, owner));
+                        "Cannot create the %s \"%s\": PostgreSQL reserves that name; choose another"
+                                .formatted(
+                                        reserved ? "database" : "role", reserved ? name : owner));
             }
         }
 
@@ -58,7 +60,9 @@ public record Databases(List<Database> entries, Set<String> renewed) implements 
             return new Database(name, name);
         }
         if (!(item instanceof Map<?, ?> map)) {
-            throw file.error("databases", "must have entries such as {name: app, owner: app}");
+            throw file.error(
+                    "databases",
+                    "must have entries such as {name: app, owner: app}; put a name that is a number in quotes");
         }
         Fields fields =
                 file.nested("databases", "a database", Json.keyed(map)).allowing("name owner");

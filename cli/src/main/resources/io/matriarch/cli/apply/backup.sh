@@ -42,6 +42,7 @@ backup_facts() {
     exec 9<&-
     limit=30
     backup_files | xargs -r sha256sum | fact checksums
+    [ ! -e "$directory" ] || stat -c "%d %i $(cat /proc/sys/kernel/random/boot_id)" "$directory" | fact directory_id
     [ ! -e "$checksums" ] || fact installed_checksums <"$checksums"
     [ ! -e "$tool_config" ] || sed -n 's/^# Repository: //p' "$tool_config" | fact repository
     [ ! -e "$tool_config" ] || sed -n 's/^repo1-host=//p' "$tool_config" | fact repository_host

@@ -30,6 +30,7 @@ class BackupPlannerTest {
 
     private ModelCluster cluster;
     private String nodes = "a1 b2 c3";
+    private List<String> others = List.of("h6");
     private String stanza = "";
     private String backups = "";
     private boolean overwrite;
@@ -53,7 +54,7 @@ class BackupPlannerTest {
         List<BackupHost> hosts =
                 Stream.concat(
                                 facts.nodes().stream().map(node -> node.spec().host()),
-                                Stream.of("h6"))
+                                others.stream())
                         .map(
                                 address ->
                                         new BackupSurvey(null, facts)
@@ -242,6 +243,16 @@ class BackupPlannerTest {
                         },
                         "restart Remove Remove",
                         "is in effect again"),
+                later(
+                        "another name of the repository host",
+                        t -> {
+                            t.on("h6").put("directory_id", "7");
+                            t.on("alias").putAll(t.on("h6"));
+                            t.use("alias");
+                            t.others = List.of("alias", "h6");
+                        },
+                        "Install CheckAccess Install CheckArchiving TakeBackup TestRestore",
+                        ""),
                 later(
                         "a deleted backup",
                         t -> t.backups += "x",

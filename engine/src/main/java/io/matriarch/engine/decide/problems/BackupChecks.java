@@ -93,7 +93,7 @@ record BackupChecks(Situation s, BackupState backups) {
                         ? "barman backup " + name + " --wait"
                         : "pgbackrest --stanza=" + name + " --type=full backup";
         return finding.withRemedy(
-                "check the timer or cron job that takes the backups, and its log; then start that job, or run \"%s\" with the job's host, user and options"
-                        .formatted(command));
+                "check the timer or cron job that takes the backups, and its log; then start that job, or run \"%s\" with the job's host, user and options. With the section \"backup\" in cluster.yml, run \"matriarchctl apply\", and read \"journalctl -u matriarch-%s-backup\" on the repository host or the primary"
+                        .formatted(command, s.me().scope()));
     }
 }
