@@ -307,6 +307,7 @@ class BackupRepositoriesTest {
         hosts.admin(output.get(output.size() - 1));
         assertThat(hosts.sql(hosts.primary(), "select count(*) from orders")).isEqualTo("1001");
         hosts.admin(CTL + "restore demo --finish --force");
+        hosts.on(hosts.primary(), TOOL + "--type=diff backup");
         awaitBackups(hosts.primary(), 3);
         assertThat(hosts.admin(APPLY)).contains("Nothing to do");
     }

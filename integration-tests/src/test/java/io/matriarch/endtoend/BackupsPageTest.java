@@ -142,7 +142,9 @@ class BackupsPageTest {
         List<String> commands = blocks(PAGE, "Get a table back");
         String output = run(ADMIN, at(time, commands.get(0)));
         assertThat(output).doesNotContain("Warning", "Passed over", "is not used");
-        String addresses = "restoring=%s leader=%s".formatted(restoringNode(output), leader());
+        String addresses =
+                "restoring=%s leader=%s database=postgres"
+                        .formatted(restoringNode(output), leader());
         run(ADMIN, commands.get(1).replaceFirst("restoring=.*", addresses) + commands.get(2));
         assertThat(sql("select count(*) from orders")).isEqualTo("1001");
     }

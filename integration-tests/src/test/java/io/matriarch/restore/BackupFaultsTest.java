@@ -82,7 +82,8 @@ class BackupFaultsTest {
                         .formatted(backups));
         configure("test_interval: 1");
         assertThat(ifDue().fail()).contains("base/4/1255");
-        awaitOnly(leader, "restore_test_failed");
+        assertThat(awaitOnly(leader, "restore_test_failed").replaceAll("\\s+", " "))
+                .contains("do not rely");
         lab.verifyClean();
         configure("test_interval: 1h");
         lab.backUp(leader);
