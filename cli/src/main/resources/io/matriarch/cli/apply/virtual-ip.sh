@@ -32,6 +32,7 @@ virtual_ip_neighbor() {
 }
 
 # virtual_ip_connect ADDRESS PORT: reports nothing on the host that has the address
+# shellcheck disable=SC2016 # the inner shell expands them
 virtual_ip_connect() {
     if command -v ip >/dev/null && ip -o address show to "$1" | grep -q .; then
         return
