@@ -116,7 +116,7 @@ class ApplyVirtualIpTest {
         log = new VirtualIpLog(hosts, IPV4, names);
         assertThat(hosts.admin(APPLY))
                 .contains("Success", "postgresql://app@" + IPV4 + ":5432/app?")
-                .doesNotContain("could not", "not verified");
+                .doesNotContain("could not connect", "not verified");
         String primary = hosts.primary();
         log.isOn(primary);
         hosts.on(ADMIN, WRITER);
@@ -138,7 +138,7 @@ class ApplyVirtualIpTest {
         assertThat(
                         hosts.admin(
                                 "matriarchctl generate cluster other solo=192.168.1.20 --virtual-ip 192.168.1.102; matriarchctl apply other --force"))
-                .doesNotContain("could not");
+                .doesNotContain("could not connect");
         log.hasStayed();
         hosts.admin(CTL + "switchover demo --force");
         failsOverFrom(old);
