@@ -43,18 +43,36 @@ list_suites() {
     done
 }
 
-# The build is reproducible, so the suites of one commit share their packages.
+# The files that dev/package does not read. The packages contain docs/, and examples/ with its tests.
+not_packaged='^(test|README.*|ARCHITECTURE.md|CONTRIBUTING.md)$|^(\.ci|\.github|benchmarks|container|integration-tests)/'
+not_packaged+='|^dev/(docs|linters|release-samples|tests)/|^([^/]+|conformance-tests/[^/]+|distribution/[^/]+)/src/test/'
+
+# Prints a checksum of the names, permissions and contents of all other files, committed or not. Fails without Git.
+packaged_sources_id() {
+    local files file existing=()
+    files=$(git -c core.quotePath=false ls-files --cached --others --exclude-standard 2>/dev/null) || return
+    while IFS= read -r file; do
+        [ ! -f "$file" ] || existing+=("$file")
+    done < <(grep -Ev "$not_packaged" <<<"$files" | LC_ALL=C sort -u)
+    [ ${#existing[@]} -gt 0 ] || return
+    { stat -c %a -- "${existing[@]}" && sha256sum -- "${existing[@]}"; } | sha256sum
+}
+
+# The build is reproducible, so the suites share the packages until one of their sources changes. dev/package takes only the
+# date of the files from the commit, and no suite depends on that date.
 build_packages() {
-    local stamp=target/packages.stamp
-    if [[ $commit =~ ^[0-9a-f]+$ && -e $stamp && $(<"$stamp") = "$(packages_id)" ]]; then
+    local stamp=target/packages.stamp sources
+    sources=$(packaged_sources_id) || sources=
+    if [[ -n $sources && -e $stamp && $(<"$stamp") = "$sources $(packages_id)" ]]; then
         return
     fi
     rm -rf target/packages "$stamp"
     dev/package target/packages
-    packages_id >"$stamp"
+    # A file that was edited during the build may be in the packages in either state.
+    [ "$sources" != "$(packaged_sources_id)" ] || echo "$sources $(packages_id)" >"$stamp"
 }
 
-packages_id() { echo "$commit $(cksum target/packages/* 2>&1)"; }
+packages_id() { cksum target/packages/* 2>&1; }
 
 # run_suite_tests NAME OPTION...: builds what the suite needs and runs its tests, once for each PostgreSQL version.
 run_suite_tests() {

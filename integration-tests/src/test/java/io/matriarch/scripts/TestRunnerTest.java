@@ -267,6 +267,33 @@ class TestRunnerTest {
                 .isEqualTo("4 passed, 0 failed, 0 skipped");
     }
 
+    @Test
+    void thePackagesAreBuiltOnceForEachStateOfTheirSources() throws Exception {
+        tree.write("dev/tests/long-suites.ini", SUITES.replace("postgres", "integration-tests"));
+        tree.script(
+                "dev/package",
+                "echo packaged >>calls.txt; mkdir -p $1; tar -czf $1/m.tar.gz dev/stage");
+        tree.commit();
+        assertThat(packageBuildsAfter("true")).isOne();
+
+        tree.commit();
+        assertThat(packageBuildsAfter("echo >>postgres/src/test/OneTest.java")).isZero();
+        assertThat(packageBuildsAfter("echo new >postgres/New.java")).isOne();
+
+        tree.commit();
+        assertThat(packageBuildsAfter("true")).as("the same files, now committed").isZero();
+        assertThat(packageBuildsAfter("rm postgres/New.java")).isOne();
+        tree.write("examples/template/src/test/SampleTest.java", "");
+        assertThat(packageBuildsAfter("true")).as("a test that the packages contain").isOne();
+        assertThat(packageBuildsAfter("echo >>target/packages/m.tar.gz")).isOne();
+    }
+
+    private long packageBuildsAfter(String change) throws Exception {
+        Result result = tree.run("rm -f calls.txt; " + change + " && ./test long first");
+        assertThat(result.code()).as(result.output()).isZero();
+        return tree.run("cat calls.txt").output().lines().filter("packaged"::equals).count();
+    }
+
     private String results() throws Exception {
         return tree.run("cat " + RESULTS).output();
     }
