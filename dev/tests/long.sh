@@ -3,6 +3,7 @@
 
 suites=dev/tests/long-suites.ini
 results=dev/tests/long-results.md
+no_limit=999999
 
 suite_names() { sed -n 's/^\[\(.*\)\]$/\1/p' "$suites"; }
 
@@ -36,9 +37,10 @@ record() {
     mv "$logs/results.md" "$results"
 }
 
+# list_suites NAME...
 list_suites() {
     local name
-    for name in $(suite_names); do
+    for name in "$@"; do
         printf '%-24s about %2d min  %s\n' "$name" "$(suite_value "$name" minutes)" "$(suite_value "$name" about)"
     done
 }
@@ -156,10 +158,14 @@ run_suites() {
 }
 
 run_long() {
-    local name names=() options=() no_limit=999999
+    local name names=() options=()
     if [ "$*" = --list ]; then
-        list_suites
+        mapfile -t names < <(suite_names)
+        list_suites "${names[@]}"
         exit
+    elif [ "${1-}" = --changed ]; then
+        run_changed "${@:2}"
+        return
     elif [ "${1-}" = --oldest ]; then
         [[ $# -eq 2 && $2 =~ ^[1-9][0-9]{0,5}$ ]] || usage
         mapfile -t names < <(for name in $(suite_names); do echo "$(latest "$name" 2),$name"; done | sort -s -t , -k 1,1 | cut -d , -f 2)

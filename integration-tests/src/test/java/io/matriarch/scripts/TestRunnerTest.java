@@ -260,6 +260,15 @@ class TestRunnerTest {
     }
 
     @Test
+    void changedRunsOnlyTheSuitesThatCoverTheChange() throws Exception {
+        tree.write("dev/tests/long-suites.ini", SUITES + "covers = postgres/src/main/\n");
+        tree.write("postgres/src/main/New.java", "");
+
+        assertThat(suitesOf("--changed HEAD")).containsExactly("second");
+        assertThat(results()).contains("| first | | | never run |", "-dirty | passed |");
+    }
+
+    @Test
     void aSuiteRunsOnEachOfItsPostgresqlVersions() throws Exception {
         tree.write("dev/tests/long-suites.ini", SUITES + "postgresql = 12 18\n");
 
