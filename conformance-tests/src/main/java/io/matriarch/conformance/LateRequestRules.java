@@ -118,12 +118,10 @@ interface LateRequestRules extends Rules {
         late.deliver();
         Optional<String> leader = late.other().leader();
         boolean valid = System.nanoTime() - lease.validUntil() < 0;
-        if (valid) {
-            assertThat(leader)
-                    .as(
-                            "the leader after the late request of a, while %s has a valid lease",
-                            lease.member())
-                    .contains(lease.member());
+        if (valid && !leader.equals(Optional.of(lease.member()))) {
+            throw new LeaseViolation(
+                    "the leader after the late request of a is %s, although %s has a valid lease",
+                    leader.orElse("no member"), lease.member());
         }
         return valid;
     }

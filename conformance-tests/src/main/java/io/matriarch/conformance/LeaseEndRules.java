@@ -1,12 +1,12 @@
 package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.Lease;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** L: when a lease ends. These tests let leases run out, and cost about a ttl each. */
@@ -155,24 +155,25 @@ interface LeaseEndRules extends Rules {
         Client old = bench().member("a");
         Client rival = connected(bench().member("b"));
         Client successor = bench().distantMember("a", Duration.ofMillis(50));
-        old.take();
+        AtomicLong validUntil = new AtomicLong(old.take().validUntil());
         AtomicInteger refusals = new AtomicInteger();
         RealTime.meanwhile(
                 () -> {
                     Expect.refused(
-                            "an acquire by another member during the takeover", rival.acquire());
+                            "an acquire by another member during the takeover",
+                            Leases.acquireNotBefore(validUntil.get(), rival));
                     refusals.incrementAndGet();
                 },
                 () -> {
                     int before = refusals.get();
-                    successor.prolong();
+                    validUntil.set(successor.prolong().validUntil());
                     bench().evidence()
                             .add("acquires refused during a takeover", refusals.get() - before, 1);
                     old.close();
                     long end = System.nanoTime() + Leases.bound(successor, bench()).toNanos();
                     while (System.nanoTime() - end < 0) {
                         RealTime.pass(ttl(successor).dividedBy(4));
-                        successor.prolong();
+                        validUntil.set(successor.prolong().validUntil());
                     }
                 });
         assertThat(successor.leader()).contains("a");
@@ -202,7 +203,7 @@ interface LeaseEndRules extends Rules {
             boolean present = reader.leader().isPresent();
             boolean early = System.nanoTime() - lease.validUntil() < 0;
             if (early && !present) {
-                fail(
+                throw new LeaseViolation(
                         "expected that the leader key exists until validUntil, but it was missing %d ms earlier",
                         Duration.ofNanos(lease.validUntil() - System.nanoTime()).toMillis());
             }

@@ -1,7 +1,5 @@
 package io.matriarch.conformance;
 
-import static org.assertj.core.api.Assertions.fail;
-
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import java.time.Duration;
@@ -30,21 +28,26 @@ final class Leases {
         int refusals = 0;
         while (System.nanoTime() - instant < 0) {
             boolean nearTheEnd = System.nanoTime() - lastThird >= 0;
-            Outcome<Lease> outcome = rival.acquire();
-            long returned = System.nanoTime();
-            // Only a call that returned before the instant surely took effect before it.
-            if (outcome.isApplied() && returned - instant < 0) {
-                fail(
-                        "%s acquired the lease %d ms before it was due to expire",
-                        rival.name(), Duration.ofNanos(instant - returned).toMillis());
-            }
-            if (outcome.isApplied()) {
+            if (acquireNotBefore(instant, rival).isApplied()) {
                 break;
             }
             refusals += nearTheEnd ? 1 : 0;
             RealTime.pass(Duration.ofMillis(10));
         }
         rival.evidence().add("acquires refused in the last third of a lease", refusals, 1);
+    }
+
+    /** Tries once to take the lease, and fails if that succeeds before the instant. */
+    static Outcome<Lease> acquireNotBefore(long instant, Client rival) {
+        Outcome<Lease> outcome = rival.acquire();
+        long early = instant - System.nanoTime();
+        // Only a call that returned before the instant surely took effect before it.
+        if (outcome.isApplied() && early > 0) {
+            throw new LeaseViolation(
+                    "%s acquired the lease %d ms before it was due to expire",
+                    rival.name(), Duration.ofNanos(early).toMillis());
+        }
+        return outcome;
     }
 
     /** Waits until the rival has the lease. */

@@ -60,17 +60,29 @@ final class RuleInterceptor implements InvocationInterceptor {
             if (ofHistories || number > LAST_ATTEMPT) {
                 throw failure;
             }
-            budget.assumeTimeLeft();
-            run.progress()
-                    .print(
-                            "%s failed while the machine or the DCS was slow; repeating it"
-                                    .formatted(test.getName()));
-            suite.reopenBench(test, number == LAST_ATTEMPT ? LAST_MARGIN : Duration.ZERO);
-            doubtful =
-                    attempt(
-                            test.getName(),
-                            suite.bench(),
-                            () -> ReflectionSupport.invokeMethod(test, suite));
+            try {
+                budget.assumeTimeLeft();
+                run.progress()
+                        .print(
+                                "%s failed while the machine or the DCS was slow; repeating it"
+                                        .formatted(test.getName()));
+                suite.reopenBench(test, number == LAST_ATTEMPT ? LAST_MARGIN : Duration.ZERO);
+                suite.bench()
+                        .evidence()
+                        .add(
+                                "earlier attempts that failed while the machine or the DCS was slow",
+                                number - 1,
+                                0);
+                doubtful =
+                        attempt(
+                                test.getName(),
+                                suite.bench(),
+                                () -> ReflectionSupport.invokeMethod(test, suite));
+            } catch (TestAbortedException e) {
+                throw new TestAbortedException(
+                        e.getMessage() + "; an earlier attempt has failed: " + failure.getMessage(),
+                        failure);
+            }
             if (doubtful.isEmpty() && number == LAST_ATTEMPT) {
                 throw new TestAbortedException(
                         "not tested: too little evidence: the machine or the DCS was slow, and the test passed only with longer time limits",
@@ -104,8 +116,10 @@ final class RuleInterceptor implements InvocationInterceptor {
             boolean unanswered =
                     e instanceof DcsException && !(e instanceof DcsException.Misconfigured);
             String note =
-                    (timed || unanswered ? slowness.get() : "")
-                            + bench.lifetimes().note(pulse.stalls());
+                    e instanceof LeaseViolation
+                            ? ""
+                            : (timed || unanswered ? slowness.get() : "")
+                                    + bench.lifetimes().note(pulse.stalls());
             AssertionError failure = failure(name, e, note, bench.calls().describe());
             if (note.isEmpty()) {
                 throw failure;

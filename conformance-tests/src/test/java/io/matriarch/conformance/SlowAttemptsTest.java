@@ -31,6 +31,41 @@ class SlowAttemptsTest {
 
     @TempDir private Path reports;
 
+    private static void stall() {
+        long pid = ProcessHandle.current().pid();
+        Programs.run(
+                List.of(
+                        "sh",
+                        "-c",
+                        "kill -STOP $0; sleep 0.6; kill -CONT $0; sleep 0.1",
+                        Long.toString(pid)));
+    }
+
+    /** It loses its first lease just after it has granted it, and then the JVM is frozen. */
+    static class EarlyEndSuite extends MemoryConformanceTest {
+        @Override
+        protected Duration ttl() {
+            return Duration.ofSeconds(4);
+        }
+
+        @Override
+        protected DcsProvider provider() {
+            Fault early =
+                    Fault.breaking("L13")
+                            .acquire(
+                                    (sound, seen, deadline) -> {
+                                        Outcome<Lease> outcome =
+                                                sound.dcs().acquire(seen, deadline);
+                                        if (FAILURES_LEFT.getAndDecrement() > 0) {
+                                            sound.removeLeader();
+                                            stall();
+                                        }
+                                        return outcome;
+                                    });
+            return new BrokenProvider("early", () -> early, store());
+        }
+    }
+
     /** Its first writes time out, while the whole JVM is frozen. */
     static class StallingSuite extends MemoryConformanceTest {
         @Override
@@ -40,13 +75,7 @@ class SlowAttemptsTest {
                             .write(
                                     (sound, kind, value, guard, deadline) -> {
                                         if (FAILURES_LEFT.getAndDecrement() > 0) {
-                                            long pid = ProcessHandle.current().pid();
-                                            Programs.run(
-                                                    List.of(
-                                                            "sh",
-                                                            "-c",
-                                                            "kill -STOP $0; sleep 0.6; kill -CONT $0; sleep 0.1",
-                                                            Long.toString(pid)));
+                                            stall();
                                             throw new DcsException.NotApplied("timed out");
                                         }
                                         return sound.dcs().write(kind, value, guard, deadline);
@@ -133,6 +162,13 @@ class SlowAttemptsTest {
                 run(SlowSuite.class, "L11_releaseByAnotherLeavesTheHolder", Integer.MAX_VALUE);
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.NOT_RUN);
+    }
+
+    @Test
+    void noStallExcusesALeaseThatEndsEarly() {
+        TestVerdict result = run(EarlyEndSuite.class, "L13_anAbandonedLease.*", 1);
+
+        assertThat(result.verdict()).isEqualTo(Verdict.FAILED);
     }
 
     @Test

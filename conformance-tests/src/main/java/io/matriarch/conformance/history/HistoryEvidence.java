@@ -64,7 +64,11 @@ public final class HistoryEvidence {
                     new Kind(
                             "changes of watched entries",
                             10,
-                            history -> WatchChecks.changes(history).size());
+                            history ->
+                                    WatchChecks.dueHints(history).stream()
+                                            .map(WatchChecks.DueHint::change)
+                                            .distinct()
+                                            .count());
             case KNOWN_ENDINGS, NO_ANSWER_FROM_NOWHERE, DEADLINES_KEPT ->
                     new Kind(
                             "calls while the DCS was unreachable",

@@ -18,28 +18,39 @@ final class WatchChecks {
      * at once on a link that was well all the time, else when it has been well for long enough.
      */
     static List<Finding> noLostWakeUp(History history) {
-        List<Finding> findings = new ArrayList<>();
+        return dueHints(history).stream()
+                .filter(due -> isLost(due, history))
+                .map(due -> finding(due.change(), due.client(), history))
+                .toList();
+    }
+
+    /** A client must have got a hint of this change by that time. */
+    record DueHint(Asked change, Lifetime client, long end) {}
+
+    /** Leaves out the hints that delays have postponed beyond the end of their client. */
+    static List<DueHint> dueHints(History history) {
+        List<DueHint> hints = new ArrayList<>();
         List<Asked> changes = changes(history);
         for (Lifetime client : history.clients()) {
-            Optional<Asked> first =
+            Optional<Asked> firstRead =
                     history.reads()
                             .filter(read -> read.client().equals(client.client()))
                             .findFirst();
-            first.ifPresent(
-                    read ->
-                            changes.stream()
-                                    .filter(call -> !call.client().equals(client.client()))
-                                    .filter(read::isBefore)
-                                    .filter(call -> !succeedsItself(call, client, history))
-                                    .filter(call -> isLost(call, client, history))
-                                    .map(call -> finding(call, client, history))
-                                    .forEach(findings::add));
+            for (Asked change : changes) {
+                if (firstRead.filter(read -> read.isBefore(change)).isPresent()
+                        && !change.client().equals(client.client())
+                        && !succeedsItself(change, client, history)) {
+                    latestHint(change, client, history)
+                            .filter(end -> end - Math.min(client.closed(), history.ended()) <= 0)
+                            .ifPresent(end -> hints.add(new DueHint(change, client, end)));
+                }
+            }
         }
-        return findings;
+        return hints;
     }
 
     /** Calls that for certain changed a watched entry. */
-    static List<Asked> changes(History history) {
+    private static List<Asked> changes(History history) {
         return history.calls().stream()
                 .filter(call -> call.applied() && changes(call, history))
                 .toList();
@@ -132,18 +143,13 @@ final class WatchChecks {
                                                         || call.ended(Reply.Result.BROKEN)));
     }
 
-    private static boolean isLost(Asked change, Lifetime client, History history) {
-        return latestHint(change, client, history)
-                .filter(end -> end - Math.min(client.closed(), history.ended()) <= 0)
-                .filter(
-                        end ->
-                                history.hints().stream()
-                                        .filter(hint -> hint.client().equals(client.client()))
-                                        .noneMatch(
-                                                hint ->
-                                                        hint.at() - change.invoked() >= 0
-                                                                && hint.at() - end <= 0))
-                .isPresent();
+    private static boolean isLost(DueHint due, History history) {
+        return history.hints().stream()
+                .filter(hint -> hint.client().equals(due.client().client()))
+                .noneMatch(
+                        hint ->
+                                hint.at() - due.change().invoked() >= 0
+                                        && hint.at() - due.end() <= 0);
     }
 
     /** When the hint is due; empty if the client's link was never healthy for long enough. */
