@@ -135,7 +135,7 @@ class BackupRepositoriesTest {
         hosts.admin(TOOL + "--type=diff backup");
         hosts.admin(CTL + "restore demo --promote --force --to-lsn " + target);
         hosts.admin(CTL + "restore demo --finish --force");
-        awaitBackups(ADMIN, 3);
+        awaitBackups(ADMIN, 4);
         assertThat(hosts.on(ADMIN, "journalctl -u matriarch-demo-backup -n 3"))
                 .contains("No backup is due")
                 .doesNotContain("Warning");
@@ -146,7 +146,7 @@ class BackupRepositoriesTest {
     private void loseThePrimaryDuringABackup() throws Exception {
         String primary = hosts.primary();
         hosts.admin(
-                "systemctl stop matriarch-demo-backup.timer; rm -r /var/lib/pgbackrest/backup/demo/*F");
+                "systemctl stop matriarch-demo-backup.timer; rm -r /var/lib/pgbackrest/backup/demo/2*");
         awaitExplain(text -> text.contains("backup_missing"));
         hosts.on(
                 primary,
@@ -166,13 +166,13 @@ class BackupRepositoriesTest {
         hosts.add("node4", SshHosts.address(4));
         hosts.edit(text -> text.replace("192.168.1.1" + primary.substring(4), SshHosts.address(4)));
         apply("");
-        assertThat(backups(ADMIN)).hasSize(1);
+        assertThat(backups(ADMIN)).filteredOn(it -> it.contains("full backup")).hasSize(1);
         awaitExplain(text -> text.contains("has no problems"));
     }
 
     private void surviveAnOutageOfTheRepository() throws Exception {
         hosts.admin(
-                "systemctl stop matriarch-demo-{pgbackrest,backup.timer}; rm -r /var/lib/pgbackrest/backup/demo/*F");
+                "systemctl stop matriarch-demo-{pgbackrest,backup.timer}; rm -r /var/lib/pgbackrest/backup/demo/2*");
         hosts.sql(hosts.primary(), "select pg_switch_wal()");
         hosts.admin(CTL + "switchover demo --force");
         awaitExplain(text -> text.contains("backup_repository_unreadable"));
@@ -185,6 +185,7 @@ class BackupRepositoriesTest {
         hosts.admin("echo process-max=2 >>/etc/matriarch/backup-demo/pgbackrest.conf");
         assertThat(hosts.refused(APPLY)).contains("pgbackrest.conf on 192.168.1.20 was edited");
         assertThat(apply("--overwrite")).contains("start the backup timers on 192.168.1.20");
+        assertThat(backups(ADMIN)).hasSize(2);
     }
 
     @Test

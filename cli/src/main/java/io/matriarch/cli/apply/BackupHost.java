@@ -141,10 +141,19 @@ record BackupHost(
                         || !get(Fact.CHECKSUMS).equals(get(Fact.INSTALLED_CHECKSUMS)));
     }
 
+    /** Installing the files for another repository stops the backup timer. */
     boolean needsTimers() {
+        boolean moves =
+                accessesStorage()
+                        && !get(Fact.REPOSITORY)
+                                .equals(wanted.orElseThrow().section().repository().location());
         return !has(Fact.UNREACHABLE)
-                && files().keySet().stream()
-                        .anyMatch(it -> it.endsWith(".timer") && !get(Fact.TIMERS).contains(it));
+                && (moves
+                        || files().keySet().stream()
+                                .anyMatch(
+                                        it ->
+                                                it.endsWith(".timer")
+                                                        && !get(Fact.TIMERS).contains(it)));
     }
 
     private Map<String, String> checksums(Fact fact) {

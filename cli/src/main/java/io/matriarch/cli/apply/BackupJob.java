@@ -19,7 +19,10 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -29,6 +32,8 @@ import java.util.stream.Collectors;
  */
 public record BackupJob(
         Surroundings surroundings, CtlSession session, List<RoutedMember> members, Path config) {
+    private static final int POLL_SECONDS = 10;
+
     public Verdict runIfDue(int hour) throws InterruptedException {
         try {
             RepositoryListing listing =
@@ -38,40 +43,63 @@ public record BackupJob(
             if (listing.error().isPresent()) {
                 throw new CtlError("Could not read the repository: " + listing.error().get());
             }
+            List<StatusDocument> statuses = statuses(surroundings.console()::errorLine);
             Optional<String> type =
-                    listing.due(ZonedDateTime.now(surroundings.clock()), hour, outdatedBackups());
+                    listing.due(
+                            ZonedDateTime.now(surroundings.clock()),
+                            hour,
+                            outdatedBackups(statuses));
             if (type.isEmpty()) {
                 surroundings.console().line("No backup is due.");
                 return Verdict.DONE;
             }
-            int code = pgBackRest("backup", "--type=" + type.get()).inheritIO().start().waitFor();
-            return code == 0 ? Verdict.DONE : Verdict.REFUSED;
+            return await(
+                    pgBackRest("backup", "--type=" + type.get()).inheritIO().start(),
+                    timeline(statuses));
         } catch (IOException e) {
             throw new CtlError("Could not run pgbackrest: " + ErrorText.of(e), e);
         }
     }
 
+    /** Ends the backup after a failover. pgBackRest can wait for a lost host for half an hour. */
+    private Verdict await(Process backup, OptionalLong timeline) throws InterruptedException {
+        while (!backup.waitFor(POLL_SECONDS, TimeUnit.SECONDS)) {
+            if (timeline.isPresent()
+                    && timeline(statuses(any -> {})).orElse(0) > timeline.getAsLong()) {
+                backup.descendants().forEach(ProcessHandle::destroyForcibly);
+                backup.destroyForcibly().waitFor();
+                throw new CtlError(
+                        "The backup was stopped, because the cluster has a new primary; the timer starts another one");
+            }
+        }
+        return backup.exitValue() == 0 ? Verdict.DONE : Verdict.REFUSED;
+    }
+
+    private static OptionalLong timeline(List<StatusDocument> statuses) {
+        return statuses.stream().flatMap(it -> it.timeline().stream()).mapToLong(it -> it).max();
+    }
+
     /** Only the cluster knows that a restore was promoted after its newest backup. */
-    private Set<String> outdatedBackups() {
-        return AtOnce.ask(members, this::backups).stream()
-                .flatMap(Optional::stream)
+    private static Set<String> outdatedBackups(List<StatusDocument> statuses) {
+        return statuses.stream()
+                .flatMap(status -> status.matriarch().flatMap(it -> it.backups()).stream())
                 .filter(BackupsDocument::fullBackupDue)
                 .flatMap(it -> it.newestListedBackup().stream())
                 .collect(Collectors.toSet());
     }
 
-    private Optional<BackupsDocument> backups(RoutedMember member) {
+    private List<StatusDocument> statuses(Consumer<String> warnings) {
+        return AtOnce.ask(members, member -> status(member, warnings)).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<StatusDocument> status(RoutedMember member, Consumer<String> warnings) {
         String url = (member.tls() ? "https://" : "http://") + member.rest();
         try {
-            return session.api()
-                    .get(url, "/patroni", MemberApi.SHORT)
-                    .as(StatusDocument.class)
-                    .flatMap(StatusDocument::matriarch)
-                    .flatMap(it -> it.backups());
+            return session.api().get(url, "/patroni", MemberApi.SHORT).as(StatusDocument.class);
         } catch (NoResponseException e) {
-            surroundings
-                    .console()
-                    .errorLine("Warning: %s does not respond: %s".formatted(url, e.getMessage()));
+            warnings.accept("Warning: %s does not respond: %s".formatted(url, e.getMessage()));
             return Optional.empty();
         }
     }

@@ -75,9 +75,14 @@ final class BackupPlanner implements SectionPlanner {
                         .anyMatch(node -> BackupChecks.archives(facts, node.host().config()));
     }
 
-    /** The timers start after the first backup, so they tell a repeated run that it was taken. */
+    /**
+     * The backup timer starts after the first backup in a repository, so it tells a repeated run
+     * that this backup was taken.
+     */
     private boolean isFirstRun() {
-        return wanted.stream().allMatch(BackupHost::needsTimers);
+        return wanted.stream()
+                .filter(BackupHost::accessesStorage)
+                .allMatch(BackupHost::needsTimers);
     }
 
     private Map<String, Object> dynamic() {
@@ -209,12 +214,20 @@ final class BackupPlanner implements SectionPlanner {
                 plan,
                 BackupSteps.Install::new,
                 host -> wanted.contains(host) && !host.isMember() && host.needsInstall());
-        if (changing && repository().host().isPresent()) {
-            add(plan, BackupSteps.CheckAccess::new, BackupHost::isMember);
-        }
+        // A repository host in use may just have got a new CA or port, which the members need at
+        // once.
+        boolean checksAccess = changing && repository().host().isPresent();
+        add(
+                plan,
+                BackupSteps.CheckAccess::new,
+                host -> checksAccess && !isInUse() && host.isMember());
         // Only the members' files tell a repeated run which host had the repository.
         add(plan, BackupSteps.Remove::new, host -> isFormer(host) && section.isPresent());
         add(plan, BackupSteps.Install::new, host -> host.isMember() && host.needsInstall());
+        add(
+                plan,
+                BackupSteps.CheckAccess::new,
+                host -> checksAccess && isInUse() && host.isMember());
         if (lacksStanza()) {
             memberWithData()
                     .ifPresent(host -> plan.add(new BackupSteps.CreateStanza(repository(), host)));
@@ -304,20 +317,31 @@ final class BackupPlanner implements SectionPlanner {
         if (first) {
             plan.add(
                     new BackupSteps.TakeBackup(
-                            repository(), listing.get().newest().filter(any -> !isInUse())));
+                            repository(),
+                            listing.get().newest().filter(any -> !isInUse() || isFirstRun())));
         }
         add(plan, BackupSteps.StartTimers::new, BackupHost::needsTimers);
-        RestoreTestResult tests = RestoreTestResult.in(dynamic());
-        if (ready
-                && section.get().testDays() > 0
-                && (first || tests.lastSuccess().isEmpty() || tests.error().isPresent())) {
-            plan.add(new BackupSteps.TestRestore());
+        if (ready && section.get().testDays() > 0) {
+            planTest(first, plan);
         }
         if (awaitsRestore() && plan.has(Step.Start.class)) {
             plan.add(new BackupSteps.AwaitDaemons());
             plan.warn(
                     "no member has data, and %s has backups of %s, so the members wait for a restore; if that cluster still runs, choose another repository or cluster name",
                     repository(), cluster.name());
+        }
+    }
+
+    /**
+     * A failed test is repeated only with a new backup, because it would fail each later run too.
+     */
+    private void planTest(boolean newBackup, ApplyPlan plan) {
+        RestoreTestResult tests = RestoreTestResult.in(dynamic());
+        if (newBackup || tests.lastSuccess().isEmpty()) {
+            plan.add(new BackupSteps.TestRestore());
+        } else if (tests.error().isPresent()) {
+            plan.warn(
+                    "the last restore test has failed; see \"matriarchctl explain\", and run \"matriarchctl restore --test\" after the repair");
         }
     }
 

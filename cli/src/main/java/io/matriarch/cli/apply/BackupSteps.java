@@ -112,7 +112,7 @@ final class BackupSteps {
         }
     }
 
-    /** Uses the new files before they are installed, so a failure leaves archiving as it is. */
+    /** Uses the new files, also before they are installed. */
     record CheckAccess(List<BackupHost> members) implements Step {
         @Override
         public String title() {

@@ -88,8 +88,9 @@ public record ExplanationText(ExplanationDocument document, Clock clock) {
                                             .orElse("the backup tool cannot list its backups")
                                     + ".";
                 };
-        if (document.problems().orElse(List.of()).stream()
-                .anyMatch(it -> it.code().equals(ProblemCode.RESTORE_TEST_FAILED.key()))) {
+        if (backups.restorableFrom().isPresent()
+                && document.problems().orElse(List.of()).stream()
+                        .anyMatch(it -> it.code().equals(ProblemCode.RESTORE_TEST_FAILED.key()))) {
             return window + " But the last restore test has failed, so do not rely on this.";
         }
         return window

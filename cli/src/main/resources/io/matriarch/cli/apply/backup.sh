@@ -54,7 +54,7 @@ backup_facts() {
             return
         fi
     done
-    if [ ! -e "$tool_config" ] && ! matriarchctl backup-if-due --help >/dev/null 2>&1; then
+    if [ ! -e "$tool_config" ] && ! matriarchctl backup-if-due --help 2>&1 | grep -q -e --pgbackrest-config; then
         echo "the package matriarch is too old for the section \"backup\"; update it" | fact error
         return
     fi
@@ -109,7 +109,7 @@ directory_facts() {
     if [ -z "$2" ] && [ ! -e "$1" ]; then
         echo yes | fact server_due
     elif ! as_postgres test -d "$1" -a -w "$1"; then
-        echo "the user postgres cannot write to $1; create or mount it with that owner" | fact unreadable
+        echo "the user postgres cannot write to $1, or it does not respond; create or mount it with that owner" | fact unreadable
         return 1
     else
         as_postgres findmnt --noheadings --output FSTYPE --target "$1" | tail -n 1 | grep -xE 'ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay' | fact local_disk
@@ -127,6 +127,13 @@ list_repository() {
     fi
 }
 
+# stop_timer_for_other_repository NEW_CONFIG: a stopped timer tells a repeated run that the first backup is still due
+stop_timer_for_other_repository() {
+    if [ -e "/etc/systemd/system/$units-backup.timer" ] && ! grep -qsxF "$(grep '^# Repository: ' "$1")" "$tool_config"; then
+        systemctl --quiet disable --now "$units-backup.timer"
+    fi
+}
+
 # backup_install REPOSITORY_DIRECTORY (PATH CONTENT)...: also removes the generated files that are not named
 backup_install() {
     [ -z "$1" ] || [ -e "$1" ] || install -d -m 750 -o postgres -g postgres "$1"
@@ -137,6 +144,7 @@ backup_install() {
     [ $# = 0 ] || (umask 022 && mkdir -p "$directory")
     while [ $# -gt 0 ]; do
         printf %s "$2" >"$work/file"
+        [ "$1" != "$tool_config" ] || stop_timer_for_other_repository "$work/file"
         case $1 in
             /etc/systemd/*) install -m 644 "$work/file" "$1.new" ;;
             *) install -m 640 -g postgres "$work/file" "$1.new" ;;

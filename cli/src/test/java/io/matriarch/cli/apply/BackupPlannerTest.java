@@ -192,12 +192,12 @@ class BackupPlannerTest {
                 later(
                         "a stopped timer",
                         t -> t.on("h6").remove("timers"),
-                        "StartTimers",
-                        "timers on h6"),
+                        "CheckArchiving TakeBackup StartTimers TestRestore",
+                        "take a backup\n"),
                 later(
                         "a stopped server",
                         t -> t.on("h2").put("server_due", "yes"),
-                        "CheckAccess Install CheckArchiving",
+                        "Install CheckAccess CheckArchiving",
                         "units on b"),
                 later(
                         "an interrupted first backup",
@@ -214,8 +214,8 @@ class BackupPlannerTest {
                         t ->
                                 t.cluster.dynamic.put(
                                         "restore_test", Map.of("last_success", 1, "error", "x")),
-                        "TestRestore",
-                        ""),
+                        "",
+                        "the last restore test has failed"),
                 row(
                         "a new member while the share is not mounted",
                         t -> {
@@ -233,7 +233,7 @@ class BackupPlannerTest {
                             t.use("h6:/srv");
                             t.backups = "F20T03:00";
                         },
-                        "Install CheckAccess Install CheckArchiving TakeBackup TestRestore",
+                        "Install CheckAccess Install CheckArchiving TakeBackup StartTimers TestRestore",
                         "take a backup\n"),
                 later(
                         "an earlier archive_command",
@@ -251,7 +251,16 @@ class BackupPlannerTest {
                             t.use("alias");
                             t.others = List.of("alias", "h6");
                         },
-                        "Install CheckAccess Install CheckArchiving TakeBackup TestRestore",
+                        "Install CheckAccess Install CheckArchiving TakeBackup StartTimers TestRestore",
+                        ""),
+                later(
+                        "an interrupted move to an empty repository",
+                        t -> {
+                            t.on("h6").remove("timers");
+                            t.stanza = "";
+                            t.backups = "";
+                        },
+                        "CreateStanza CheckArchiving TakeBackup StartTimers TestRestore",
                         ""),
                 later(
                         "a deleted backup",
@@ -261,12 +270,12 @@ class BackupPlannerTest {
                 later(
                         "a replaced host",
                         t -> t.nodes = "a1 b2 c4",
-                        "Install CheckAccess Install Remove start CheckArchiving StartTimers",
+                        "Install Install CheckAccess Remove start CheckArchiving StartTimers",
                         "units from h3"),
                 later(
                         "a new name on the same host",
                         t -> t.nodes = "a1 b2 d3",
-                        "CheckAccess Install start CheckArchiving",
+                        "Install CheckAccess start CheckArchiving",
                         ""),
                 later(
                         "a new member during an outage",
