@@ -16,9 +16,7 @@ abstract class ApplyFixture {
 
     @BeforeAll
     static void installPackages() throws Exception {
-        BareMachines.createRoot(
-                root,
-                SshHosts.SSH + SshHosts.installation().get(0) + SshHosts.installation().get(1));
+        SshHosts.createRoot(root, "");
     }
 
     @BeforeEach

@@ -70,12 +70,7 @@ class ApplyVirtualIpTest {
 
     @Test
     void theAddressFollowsThePrimary() throws Exception {
-        BareMachines.createRoot(
-                root,
-                SshHosts.SSH
-                        + SshHosts.installation().get(0)
-                        + SshHosts.installation().get(1)
-                        + "apt-get install -y --no-install-recommends keepalived curl");
+        SshHosts.createRoot(root, "apt-get install -y --no-install-recommends keepalived curl");
         try (SshHosts booted = new SshHosts(directory, root)) {
             hosts = booted;
             hosts.boot(3);

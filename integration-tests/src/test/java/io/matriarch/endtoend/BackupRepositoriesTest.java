@@ -78,12 +78,9 @@ class BackupRepositoriesTest {
 
     @BeforeAll
     static void installPackages() throws Exception {
-        BareMachines.createRoot(
+        SshHosts.createRoot(
                 root,
-                SshHosts.SSH
-                        + SshHosts.installation().get(0)
-                        + SshHosts.installation().get(1)
-                        + """
+                """
                         apt-get install -y pgbackrest
                         openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=s3 -keyout /etc/s3.key -out /etc/s3.crt \\
                             -addext subjectAltName=DNS:192.168.1.20,IP:192.168.1.20

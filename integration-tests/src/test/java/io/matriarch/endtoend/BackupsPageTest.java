@@ -55,13 +55,7 @@ class BackupsPageTest {
 
     @BeforeAll
     static void installPackages() throws Exception {
-        BareMachines.createRoot(
-                root,
-                SshHosts.SSH
-                        + installation().get(0)
-                        + installation().get(1)
-                        + pgBackRest().get(0)
-                        + barman().get(0));
+        SshHosts.createRoot(root, pgBackRest().get(0) + barman().get(0));
     }
 
     @BeforeEach

@@ -120,18 +120,22 @@ final class BareMachines implements AutoCloseable {
                 "cp -rT \"$1\" \"$2\"",
                 Release.ofThisCheckout(root.resolve("tmp")).directory(),
                 root.resolve("root"));
+        runInRoot(
+                root,
+                "apt-get update -q; apt-get install -y --no-install-recommends systemd-sysv dbus; "
+                        + commands);
+    }
+
+    /** Changes the common root file system, with the host's network. */
+    static void runInRoot(Path root, String commands) throws Exception {
         Files.copy(
                 Path.of("/etc/resolv.conf").toRealPath(),
                 root.resolve("etc/resolv.conf"),
                 StandardCopyOption.REPLACE_EXISTING);
-        String typed =
-                "mount -t proc proc /proc; cd /root; apt-get update -q;"
-                        + " apt-get install -y --no-install-recommends systemd-sysv dbus; "
-                        + commands;
         List<String> words =
                 new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork", "--"));
         words.addAll(List.of("chroot", root.toString()));
-        words.addAll(typed(typed));
+        words.addAll(typed("mount -t proc proc /proc; cd /root; " + commands));
         Release.succeeded(run(words));
     }
 

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +45,36 @@ final class SshHosts implements AutoCloseable {
 
     SshHosts(Path directory, Path root) throws IOException {
         machines = new BareMachines(directory, root, List.of());
+    }
+
+    /**
+     * Creates a root file system with SSH, PostgreSQL and this checkout's package, and then runs
+     * the commands in it. The installation takes minutes, so the suites share it for a day.
+     */
+    static void createRoot(Path root, String commands) throws Exception {
+        String common = SSH + installation().get(0) + installation().get(1);
+        String name =
+                "ssh-root-%08x-%s.tar".formatted(common.hashCode(), LocalDate.now(ZoneOffset.UTC));
+        Path cached =
+                Path.of(
+                        Release.shell(
+                                        "echo \"${XDG_CACHE_HOME:-$HOME/.cache}/matriarch/$(sha256sum <\"$1\" | cut -c -16)-$2\"",
+                                        Release.ofThisCheckout(root.resolve("tmp")).file(".deb"),
+                                        Path.of(name))
+                                .strip());
+        if (Files.exists(cached)) {
+            Release.shell("tar --numeric-owner -xf \"$1\" -C \"$2\"", cached, root);
+        } else {
+            BareMachines.createRoot(root, common);
+            Release.shell(
+                    """
+                    rm -f "${1%/*}"/*-ssh-root-*.tar
+                    tar --numeric-owner -cf "$1.$$" -C "$2" .
+                    mv "$1.$$" "$1"
+                    """,
+                    cached, root);
+        }
+        BareMachines.runInRoot(root, commands);
     }
 
     /** The commands of the installation page. */
