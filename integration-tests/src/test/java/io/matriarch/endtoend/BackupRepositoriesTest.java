@@ -188,7 +188,10 @@ class BackupRepositoriesTest {
     @Test
     @Tag("long")
     void fromAHandWrittenSetupToASharedDirectory() throws Exception {
-        generate("--bin-dir " + oldBinDir);
+        // This build of PostgreSQL has another default than Debian's pgBackRest.
+        hosts.admin(
+                "echo 'postgresql: {parameters: {unix_socket_directories: /run/postgresql}}' >socket.yml");
+        generate("--settings socket.yml --bin-dir " + oldBinDir);
         hosts.admin(APPLY);
         hosts.admin(BY_HAND);
         assertThat(hosts.admin(APPLY)).contains("Nothing to do");
