@@ -273,13 +273,12 @@ class BackupRepositoriesTest {
     }
 
     private void findAndReplaceADamagedBackup() throws Exception {
-        String test = "systemctl start matriarch-demo-restore-test";
         hosts.admin("rm -r s3/demo-backups/pgbackrest/backup/demo/*F/bundle");
-        hosts.admin(CTL + "edit-config demo --force -s restore_test=null");
-        hosts.on("node1", test + " || true");
+        hosts.refused(CTL + "restore demo --test");
         awaitExplain(text -> text.contains("restore_test_failed"));
         hosts.on(hosts.primary(), TOOL + "--type=full backup");
-        hosts.on("node2", test);
+        // A new backup makes the failed test due again.
+        hosts.on("node2", "systemctl start matriarch-demo-restore-test");
         awaitExplain(text -> text.contains("has no problems"));
         for (String node : NODES) {
             assertThat(hosts.on(node, "journalctl")).doesNotContain("right-secret", "right-key");
