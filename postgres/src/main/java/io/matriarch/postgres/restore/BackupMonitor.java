@@ -42,7 +42,8 @@ public final class BackupMonitor implements AutoCloseable {
     private final Supplier<MemberReport> member;
     private final Supplier<Optional<RestoreConfig>> config;
     private final Executor threads;
-    private final Cancellation closed = new Cancellation();
+    private boolean closed;
+    private Cancellation current = new Cancellation();
     private volatile Optional<BackupState> state = Optional.empty();
     private Optional<Subject> subject = Optional.empty();
     private BackupCatalog catalog = new BackupCatalog();
@@ -107,18 +108,22 @@ public final class BackupMonitor implements AutoCloseable {
     private synchronized CompletableFuture<Void> listAfter(Duration interval) {
         Optional<Subject> now = currentSubject();
         if (!now.equals(subject)) {
+            // A promotion changes the timeline, and a listing for the former one can take minutes.
+            current.cancel();
+            current = new Cancellation();
             subject = now;
             state = Optional.empty();
             catalog = new BackupCatalog();
         }
         if (now.isEmpty()
                 || !running.isDone()
-                || closed.cancelled()
+                || closed
                 || state.isPresent() && System.nanoTime() - listedAt < interval.toNanos()) {
             return CompletableFuture.completedFuture(null);
         }
         BackupCatalog used = catalog;
-        running = CompletableFuture.runAsync(() -> list(now.get(), used), threads);
+        Cancellation cancellation = current;
+        running = CompletableFuture.runAsync(() -> list(now.get(), used, cancellation), threads);
         return running.copy();
     }
 
@@ -150,11 +155,13 @@ public final class BackupMonitor implements AutoCloseable {
                                                                 status.timeline())));
     }
 
-    private void list(Subject cluster, BackupCatalog used) {
+    private void list(Subject cluster, BackupCatalog used, Cancellation cancellation) {
         try {
             ProgramRunner programs =
                     ProgramRunner.ofRestore(
-                            installation, "listing for " + installation.get().dataPath(), closed);
+                            installation,
+                            "listing for " + installation.get().dataPath(),
+                            cancellation);
             WalDirectory.Timeline branch =
                     WalDirectory.timeline(installation.get().dataPath(), cluster.timeline);
             Listing listing =
@@ -170,13 +177,15 @@ public final class BackupMonitor implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             // The output of the tool can be anything. The problem reports this error.
             log.debug("could not list the backups", e);
-            publish(cluster, Listing.unknown(Optional.of(ErrorText.of(e))), Optional.empty());
+            if (!cancellation.cancelled()) {
+                publish(cluster, Listing.unknown(Optional.of(ErrorText.of(e))), Optional.empty());
+            }
         }
     }
 
     private synchronized void publish(
             Subject cluster, Listing listing, Optional<Instant> lastCutover) {
-        if (subject.equals(Optional.of(cluster)) && !closed.cancelled()) {
+        if (subject.equals(Optional.of(cluster)) && !closed) {
             listedAt = System.nanoTime();
             if (state.filter(last -> last.listing().phase() == listing.phase()).isEmpty()) {
                 phaseSince = listedAt;
@@ -194,7 +203,8 @@ public final class BackupMonitor implements AutoCloseable {
 
     /** Ends the tool if it is running. */
     @Override
-    public void close() {
-        closed.cancel();
+    public synchronized void close() {
+        closed = true;
+        current.cancel();
     }
 }
