@@ -9,8 +9,9 @@ import java.util.Map;
 
 /** Keeps the clients of the REST API on the records of {@code engine.api}. */
 final class RestApiRules {
-    /** They read /config, which has no fixed fields, or print a document unchanged. */
-    private static final String MAP_READERS = "AppliedConfig|RetainedConfig|DocumentPrinter";
+    /** They read /config, which has no fixed fields, or pass a document on unchanged. */
+    private static final String MAP_READERS =
+            "AppliedConfig|RetainedConfig|DocumentPrinter|OverviewDocument";
 
     /** They read replies in plain text. Overview only passes the text on to the codec. */
     private static final String TEXT_READERS =

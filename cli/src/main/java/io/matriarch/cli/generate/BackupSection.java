@@ -45,9 +45,9 @@ public record BackupSection(
             Pattern.compile(
                     "repo1-(path|type|host.*|cipher-.*|retention-full.*)|pg\\d+-.*|tls-server-.*|stanza|config.*");
 
-    static BackupSection read(Fields file) {
+    static BackupSection read(SpecMapping file) {
         Map<String, Object> values = Json.keyed(file.required(KEY, Map.class));
-        Fields fields =
+        SpecMapping fields =
                 file.nested(KEY, KEY, values)
                         .allowing(
                                 "host port path s3 allow_local_disk encryption_key keep_days hour test_days options");
@@ -70,10 +70,10 @@ public record BackupSection(
             values.put("path", parts[1]);
         }
         Places places = new Places(Map.of(), "--backup");
-        return read(new Fields(places, new ArrayList<>(), "", "", Map.of(KEY, values)));
+        return read(new SpecMapping(places, new ArrayList<>(), "", "", Map.of(KEY, values)));
     }
 
-    static Optional<Integer> number(Fields fields, String key, int least, int most) {
+    static Optional<Integer> number(SpecMapping fields, String key, int least, int most) {
         // YAML reads 08 as text.
         Optional<String> text = Optional.ofNullable(fields.values().get(key)).map(String::valueOf);
         Optional<Integer> number =
@@ -86,10 +86,10 @@ public record BackupSection(
         return number;
     }
 
-    private static Map<String, String> options(Fields backup) {
+    private static Map<String, String> options(SpecMapping backup) {
         Map<String, Object> values =
                 Json.keyed(backup.optional("options", Map.class).orElse(Map.of()));
-        Fields fields = backup.nested("options", "backup.options", values);
+        SpecMapping fields = backup.nested("options", "backup.options", values);
         Map<String, String> options = new TreeMap<>();
         values.forEach(
                 (name, value) -> {

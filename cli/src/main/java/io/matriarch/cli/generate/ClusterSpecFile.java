@@ -26,7 +26,7 @@ final class ClusterSpecFile {
             """;
 
     /** Reads each optional section from the top level of the file, by its key. */
-    private static final Map<String, Function<Fields, Section>> SECTIONS =
+    private static final Map<String, Function<SpecMapping, Section>> SECTIONS =
             new TreeMap<>(
                     Map.of(
                             "backup",
@@ -106,8 +106,8 @@ final class ClusterSpecFile {
     }
 
     private ClusterSpec cluster(Map<String, Object> document) {
-        Fields fields =
-                new Fields(places, problems, "", "", document)
+        SpecMapping fields =
+                new SpecMapping(places, problems, "", "", document)
                         .allowing(
                                 "cluster members client_hosts config_dir dcs settings "
                                         + String.join(" ", SECTIONS.keySet()));
@@ -127,10 +127,10 @@ final class ClusterSpecFile {
                                 .toList());
     }
 
-    private static ClusterNode node(Fields file, Object entry) {
+    private static ClusterNode node(SpecMapping file, Object entry) {
         Map<String, Object> values = entry instanceof Map<?, ?> map ? Json.keyed(map) : Map.of();
         Object name = values.getOrDefault("name", values.getOrDefault("host", "without a name"));
-        Fields fields =
+        SpecMapping fields =
                 file.nested("members", "member " + name, values)
                         .allowing(
                                 "name host site witness postgres_port rest_port raft_port settings");

@@ -50,12 +50,12 @@ public record Databases(List<Database> entries, Set<String> renewed) implements 
         }
     }
 
-    static Databases read(Fields file) {
+    static Databases read(SpecMapping file) {
         List<?> items = file.required("databases", List.class);
         return new Databases(items.stream().map(item -> entry(file, item)).toList(), Set.of());
     }
 
-    private static Database entry(Fields file, Object item) {
+    private static Database entry(SpecMapping file, Object item) {
         if (item instanceof String name) {
             return new Database(name, name);
         }
@@ -64,7 +64,7 @@ public record Databases(List<Database> entries, Set<String> renewed) implements 
                     "databases",
                     "must have entries such as {name: app, owner: app}; put a name that is a number in quotes");
         }
-        Fields fields =
+        SpecMapping fields =
                 file.nested("databases", "a database", Json.keyed(map)).allowing("name owner");
         String name = fields.required("name", String.class);
         return new Database(name, fields.optional("owner", String.class).orElse(name));

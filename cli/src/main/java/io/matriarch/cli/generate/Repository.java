@@ -27,9 +27,9 @@ public record Repository(
     private static final Pattern ENDPOINT =
             Pattern.compile("(?:https://)?([\\w.-]+(:\\d{1,5})?)/?");
 
-    static Repository read(Fields fields, Map<String, String> extraOptions) {
+    static Repository read(SpecMapping fields, Map<String, String> extraOptions) {
         Optional<String> host = fields.optional("host", String.class).map(ClusterNode::checkedHost);
-        Optional<Fields> s3 =
+        Optional<SpecMapping> s3 =
                 fields.optional("s3", Map.class)
                         .map(it -> fields.nested("s3", "backup.s3", Json.keyed(it)));
         Optional<String> written = fields.optional("path", String.class);
@@ -69,7 +69,7 @@ public record Repository(
                 options);
     }
 
-    private static Map<String, String> s3Options(Fields s3, Map<String, String> extraOptions) {
+    private static Map<String, String> s3Options(SpecMapping s3, Map<String, String> extraOptions) {
         s3.allowing("endpoint bucket region access_key secret_key");
         Matcher endpoint = ENDPOINT.matcher(line(s3, "endpoint"));
         if (!endpoint.matches()) {
@@ -94,7 +94,7 @@ public record Repository(
     }
 
     /** A value for pgBackRest's file, which has no quoting. */
-    static String line(Fields fields, String key) {
+    static String line(SpecMapping fields, String key) {
         String text = fields.required(key, String.class);
         if (!text.matches("\\P{Cntrl}+") || !text.equals(text.strip())) {
             throw fields.error(key, "must be one line of text, without spaces at its ends");

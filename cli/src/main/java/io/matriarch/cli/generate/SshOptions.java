@@ -10,7 +10,7 @@ import java.util.Map;
  * @param values by their names in ssh_config, such as {@code user}
  */
 public record SshOptions(Map<String, Object> values) implements Section {
-    static SshOptions read(Fields file) {
+    static SshOptions read(SpecMapping file) {
         Map<String, Object> values = Json.keyed(file.required("ssh", Map.class));
         values.forEach(
                 (name, value) -> {

@@ -20,7 +20,7 @@ public record VirtualIp(String text, InetAddress address) implements Section {
     private static final String RULE =
             "must be an IP address that clients can connect to, such as 192.168.1.100 or fd00::100";
 
-    static VirtualIp read(Fields file) {
+    static VirtualIp read(SpecMapping file) {
         return parse(String.valueOf(file.values().get(KEY)))
                 .orElseThrow(() -> file.error(KEY, RULE));
     }

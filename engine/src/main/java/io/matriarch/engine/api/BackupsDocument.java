@@ -46,7 +46,7 @@ public record BackupsDocument(
                 backups.listing().error(),
                 backups.needsFullBackup(),
                 backups.canBeTested(),
-                backups.config().testInterval().map(Duration::toSeconds),
+                backups.testInterval().map(Duration::toSeconds),
                 tests.lastSuccess().map(BackupsDocument::text));
     }
 

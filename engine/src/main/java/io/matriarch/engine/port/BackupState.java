@@ -80,6 +80,18 @@ public record BackupState(
                 .isPresent();
     }
 
+    public Optional<Duration> testInterval() {
+        return config.testInterval();
+    }
+
+    /** What an operator runs to take a full backup of the cluster with this name. */
+    public String fullBackupCommand(String scope) {
+        String name = config.name().orElse(scope);
+        return config.tool() == RestoreConfig.Tool.BARMAN
+                ? "barman backup " + name + " --wait"
+                : "pgbackrest --stanza=" + name + " --type=full backup";
+    }
+
     /** A backup exists, or may exist for all that the tool can tell. */
     public boolean canBeTested() {
         return listing.window.isPresent() || config.tool() == RestoreConfig.Tool.COMMAND;

@@ -1,6 +1,5 @@
 package io.matriarch.engine.decide.problems;
 
-import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.port.BackupState;
@@ -87,11 +86,7 @@ record BackupChecks(Situation s, BackupState backups) {
      * backups.
      */
     private Finding withRemedy(Finding finding) {
-        String name = backups.config().name().orElse(s.me().scope());
-        String command =
-                backups.config().tool() == RestoreConfig.Tool.BARMAN
-                        ? "barman backup " + name + " --wait"
-                        : "pgbackrest --stanza=" + name + " --type=full backup";
+        String command = backups.fullBackupCommand(s.me().scope());
         return finding.withRemedy(
                 "check the timer or cron job that takes the backups, and its log; then start that job, or run \"%s\" with the job's host, user and options. With the section \"backup\" in cluster.yml, run \"matriarchctl apply\", and read \"journalctl -u matriarch-%s-backup\" on the repository host or the primary"
                         .formatted(command, s.me().scope()));

@@ -57,7 +57,7 @@ final class RestoreTestChecks {
     /** The first test is due as soon as there is a backup. */
     private static boolean isBehindSchedule(
             Situation s, RestoreTestResult last, BackupState backups) {
-        Optional<Duration> interval = backups.config().testInterval();
+        Optional<Duration> interval = backups.testInterval();
         if (interval.isEmpty() || !backups.canBeTested()) {
             return false;
         }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param prefix the mapping's path with a final dot, or empty text for the top level
  * @param owner what a message calls the mapping, such as {@code member node1}
  */
-record Fields(
+record SpecMapping(
         Places places,
         List<Problem> problems,
         String prefix,
@@ -36,8 +36,8 @@ record Fields(
                     "a mapping");
 
     /** A mapping that is the value of this key, or an item of its list. */
-    Fields nested(String key, String name, Map<String, Object> mapping) {
-        return new Fields(places, problems, prefix + key + ".", name, mapping);
+    SpecMapping nested(String key, String name, Map<String, Object> mapping) {
+        return new SpecMapping(places, problems, prefix + key + ".", name, mapping);
     }
 
     /**
@@ -45,7 +45,7 @@ record Fields(
      *
      * @param keys separated by spaces
      */
-    Fields allowing(String keys) {
+    SpecMapping allowing(String keys) {
         List<String> known = List.of(keys.split(" "));
         for (String key : values.keySet()) {
             if (!known.contains(key)) {
