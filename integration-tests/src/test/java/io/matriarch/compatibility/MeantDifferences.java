@@ -137,6 +137,11 @@ final class MeantDifferences {
                             "apply.*",
                             ONLY_HERE,
                             "[changes a generated cluster](apply.md)"),
+                    added(
+                            Section.TOOL,
+                            "backup-if-due.*",
+                            ONLY_HERE,
+                            "the [backup timer](backups.md#the-schedule)"),
                     general(
                             Section.TOOL,
                             "- refused, exit code 0|\\+ refused, exit code 3",
