@@ -142,7 +142,7 @@ class BackupFaultsTest {
         Node first = lab.start(LabBackupTool.PGBACKREST, 15, 2);
         Node second = cluster.others(first).get(0);
         useToolThatWaitsFor("info");
-        cluster.await("the tool", () -> Files.exists(lab.file("waiting")));
+        cluster.await("the backup tool", () -> Files.exists(lab.file("waiting")));
 
         lab.members.ctl("switchover", "demo", "--force").succeed();
         assertThat(awaitOnly(second)).doesNotContain(WINDOW);
@@ -250,7 +250,7 @@ class BackupFaultsTest {
     }
 
     private void awaitTool() {
-        cluster.await("the tool", () -> Files.deleteIfExists(lab.file("waiting")));
+        cluster.await("the backup tool", () -> Files.deleteIfExists(lab.file("waiting")));
     }
 
     /** Replaces the earlier call's settings in the section "restore" of all members. */

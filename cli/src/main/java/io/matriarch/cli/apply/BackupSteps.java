@@ -6,7 +6,7 @@ import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Repository;
 import io.matriarch.cli.maintenance.StepFailure;
-import io.matriarch.cli.restore.RestoreTest;
+import io.matriarch.cli.restore.RestoreTestRunner;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.model.ClusterView;
 import java.time.Duration;
@@ -220,7 +220,7 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
-            if (new RestoreTest(runner.surroundings(), runner.client().session).run()
+            if (new RestoreTestRunner(runner.surroundings(), runner.client().session).run()
                     != Verdict.DONE) {
                 throw new StepFailure("the restore test has not passed");
             }

@@ -7,7 +7,7 @@ import io.matriarch.cli.option.OptionalCluster;
 import io.matriarch.cli.restore.Restore;
 import io.matriarch.cli.restore.RestoreOptions;
 import io.matriarch.cli.restore.RestoreOptions.Action;
-import io.matriarch.cli.restore.RestoreTest;
+import io.matriarch.cli.restore.RestoreTestRunner;
 import io.matriarch.cli.restore.TargetTime;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
@@ -146,7 +146,7 @@ final class RestoreCommand extends CtlCommand {
             if (!test) {
                 return runner.run(restore, force.given());
             }
-            RestoreTest restoreTest = new RestoreTest(surroundings(), session);
+            RestoreTestRunner restoreTest = new RestoreTestRunner(surroundings(), session);
             return ifDue ? restoreTest.runIfDue() : restoreTest.run(options);
         }
     }

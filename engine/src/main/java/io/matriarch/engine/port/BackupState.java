@@ -21,7 +21,7 @@ public record BackupState(
         Duration unchangedFor) {
     /** Whether the cluster has a backup. */
     public enum Phase {
-        /** The repository is unreadable, or the tool cannot list its backups. */
+        /** The repository is unreadable, or the backup tool cannot list its backups. */
         UNKNOWN,
         NO_BACKUP,
         FIRST_BACKUP_RUNNING,
@@ -39,7 +39,7 @@ public record BackupState(
      *
      * @param error why a repository is unreadable; there is still a window if another one has
      *     backups
-     * @param deleted the backups that the tool lists although their files are gone
+     * @param deleted the backups that the backup tool lists although their files are gone
      * @param newestListed the label of the newest backup that has its files, even if it does not
      *     count
      * @param rejected why the newest backup does not count, if none does
@@ -92,7 +92,7 @@ public record BackupState(
                 : "pgbackrest --stanza=" + name + " --type=full backup";
     }
 
-    /** A backup exists, or may exist for all that the tool can tell. */
+    /** A backup exists, or may exist because the backup tool cannot list its backups. */
     public boolean canBeTested() {
         return listing.window.isPresent() || config.tool() == RestoreConfig.Tool.COMMAND;
     }

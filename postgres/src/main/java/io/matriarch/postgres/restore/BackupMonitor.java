@@ -175,7 +175,7 @@ public final class BackupMonitor implements AutoCloseable {
                             .map(CutoverMark::at)
                             .max(Comparator.naturalOrder()));
         } catch (IOException | RuntimeException e) {
-            // The output of the tool can be anything. The problem reports this error.
+            // The output of the backup tool can be anything. The problem reports this error.
             log.debug("could not list the backups", e);
             if (!cancellation.cancelled()) {
                 publish(cluster, Listing.unknown(Optional.of(ErrorText.of(e))), Optional.empty());
@@ -201,7 +201,7 @@ public final class BackupMonitor implements AutoCloseable {
         }
     }
 
-    /** Ends the tool if it is running. */
+    /** Terminates the backup tool if it is running. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -102,7 +102,7 @@ function backups({ state, restorable_from, newest_backup_at, error, tested_at },
   if (state === "unknown") {
     return error
       ? figure(title, [icon("warning"), "Unknown"], "the repository cannot be read")
-      : figure(title, ["Unknown"], `the tool cannot list its backups · ${tested}`);
+      : figure(title, ["Unknown"], `the backup tool cannot list its backups · ${tested}`);
   }
   return figure(title, [icon("warning"), "No backup"], state === "first_backup_running" && "the first one is running");
 }

@@ -29,7 +29,7 @@ import java.util.Optional;
 /**
  * {@code matriarchctl restore --test}: restores to the end of the archive, and discards the data.
  */
-public record RestoreTest(Surroundings surroundings, CtlSession session) {
+public record RestoreTestRunner(Surroundings surroundings, CtlSession session) {
     /** Runs a test now, on the best member. */
     public Verdict run() throws InterruptedException {
         return run(options(RestoreOptions.Action.TEST));
