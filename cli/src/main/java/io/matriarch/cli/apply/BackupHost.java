@@ -76,6 +76,11 @@ record BackupHost(
         return wanted.flatMap(BackupFiles::member).isPresent();
     }
 
+    /** Whether the host has backup files that must be removed. */
+    boolean isFormer() {
+        return wanted.isEmpty() && needsInstall();
+    }
+
     boolean accessesStorage() {
         return wanted.filter(BackupFiles::accessesStorage).isPresent();
     }

@@ -34,7 +34,7 @@ record BackupSurvey(Ssh ssh, Facts facts) {
                         .map(ClusterNode::checkedHost)
                         .toList();
         hosts.addAll(AtOnce.ask(formerRepositories, survey::inspect));
-        return new BackupPlanner(facts, hosts, Instant.now());
+        return new BackupPlanner(new BackupSetup(facts, hosts, Instant.now()));
     }
 
     private Optional<String> repositoryHost() {

@@ -63,7 +63,10 @@ class BackupPlannerTest {
         return facts.with(
                 List.of(
                         new BackupPlanner(
-                                facts, hosts, RepositoryListingTest.time("20T12:00").toInstant())));
+                                new BackupSetup(
+                                        facts,
+                                        hosts,
+                                        RepositoryListingTest.time("20T12:00").toInstant()))));
     }
 
     private Map<String, String> values(String address) {

@@ -1,0 +1,133 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.apply.BackupHost.Fact;
+import io.matriarch.cli.generate.BackupSection;
+import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.Repository;
+import io.matriarch.engine.model.ClusterView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What {@link BackupSurvey} has found on the hosts and in the repository, and what it means. */
+final class BackupSetup {
+    final Facts facts;
+    final ClusterSpec cluster;
+    final Optional<BackupSection> section;
+    final List<BackupHost> hosts;
+    final List<BackupHost> wanted;
+    final Instant now;
+
+    /** Empty if no host can read the repository. */
+    final Optional<RepositoryListing> listing;
+
+    BackupSetup(Facts facts, List<BackupHost> hosts, Instant now) {
+        this.facts = facts;
+        this.cluster = facts.files().cluster();
+        this.section = cluster.section(BackupSection.class);
+        this.wanted = hosts.stream().filter(host -> host.wanted().isPresent()).toList();
+        this.hosts = hosts.stream().filter(host -> !isFormerName(host)).toList();
+        this.now = now;
+        this.listing =
+                wanted.stream()
+                        .filter(BackupHost::accessesStorage)
+                        .map(BackupHost::listing)
+                        .filter(it -> it.error().isEmpty())
+                        .findFirst();
+    }
+
+    /** Whether this is an earlier name or address of a host that keeps its files. */
+    private boolean isFormerName(BackupHost host) {
+        return host.wanted().isEmpty()
+                && host.has(Fact.DIRECTORY_ID)
+                && wanted.stream()
+                        .anyMatch(
+                                it ->
+                                        it.get(Fact.DIRECTORY_ID)
+                                                .equals(host.get(Fact.DIRECTORY_ID)));
+    }
+
+    Repository repository() {
+        return section.orElseThrow().repository();
+    }
+
+    Optional<Node> node(BackupHost host) {
+        return facts.nodes().stream()
+                .filter(node -> node.spec().host().equals(host.address()))
+                .findFirst();
+    }
+
+    /** Whether the cluster archives to this repository already. */
+    boolean isInUse() {
+        return facts.systemId().isPresent()
+                && wanted.stream()
+                        .filter(host -> host.get(Fact.REPOSITORY).equals(repository().location()))
+                        .flatMap(host -> node(host).stream())
+                        .anyMatch(node -> BackupChecks.archives(facts, node.host().config()));
+    }
+
+    /**
+     * The backup timer starts after the first backup in a repository, so it tells a repeated run
+     * that this backup was taken.
+     */
+    boolean isFirstRun() {
+        return wanted.stream()
+                .filter(BackupHost::accessesStorage)
+                .allMatch(BackupHost::needsTimers);
+    }
+
+    Map<String, Object> dynamic() {
+        return facts.cluster().view().flatMap(ClusterView::config).orElse(Map.of());
+    }
+
+    boolean isOfAnotherDatabase() {
+        Optional<String> stored = listing.flatMap(RepositoryListing::systemId);
+        return stored.isPresent() && !stored.equals(facts.systemId());
+    }
+
+    boolean awaitsRestore() {
+        return listing.filter(it -> !it.backups().isEmpty()).isPresent()
+                && (facts.systemId().isEmpty() || !isOfAnotherDatabase())
+                && facts.skipped().isEmpty()
+                && facts.hosts().noneMatch(host -> host.has(HostFacts.Fact.SYSTEM_ID))
+                && facts.cluster().outage().isPresent();
+    }
+
+    /** Whether a host gets new files or begins to archive, and the repository can be read. */
+    boolean isChanging() {
+        return listing.isPresent()
+                && wanted.stream()
+                        .anyMatch(
+                                host ->
+                                        host.needsInstall()
+                                                || host.isMember()
+                                                        && !BackupChecks.archives(
+                                                                facts,
+                                                                node(host)
+                                                                        .orElseThrow()
+                                                                        .host()
+                                                                        .config()));
+    }
+
+    boolean lacksStanza() {
+        return listing.filter(it -> it.systemId().isEmpty()).isPresent();
+    }
+
+    Optional<BackupHost> memberWithData() {
+        return wanted.stream()
+                .filter(
+                        host ->
+                                host.isMember()
+                                        && facts.systemId()
+                                                .equals(
+                                                        Optional.of(
+                                                                node(host)
+                                                                        .orElseThrow()
+                                                                        .host()
+                                                                        .get(
+                                                                                HostFacts.Fact
+                                                                                        .SYSTEM_ID))))
+                .findFirst();
+    }
+}

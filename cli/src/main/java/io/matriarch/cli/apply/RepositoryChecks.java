@@ -1,0 +1,132 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.apply.BackupHost.Fact;
+import io.matriarch.cli.generate.BackupSection;
+import io.matriarch.engine.config.dynamic.ConfigText;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks the repository, and the backup files on the hosts, before anything is changed. Pure. */
+record RepositoryChecks(BackupSetup setup, ApplyPlan plan) {
+    void check() {
+        for (BackupHost host : setup.hosts) {
+            checkFiles(host);
+            warnOfLeftovers(host);
+        }
+        if (setup.section.isPresent()) {
+            BackupChecks checks = new BackupChecks(setup.facts, setup.section.get(), plan);
+            checks.checkHosts(setup.wanted);
+            setup.wanted.stream()
+                    .filter(BackupHost::isMember)
+                    .forEach(host -> checks.checkSettings(setup.node(host).orElseThrow(), host));
+            checkAccess();
+            checkStanza();
+            warnOfExpiry(setup.section.get().keepDays());
+        } else if (setup.hosts.stream().anyMatch(BackupHost::isFormer)
+                && ConfigText.flat(setup.dynamic())
+                        .containsKey(Node.PARAMETERS + "archive_command")) {
+            plan.warn(
+                    "the archive_command of the dynamic configuration is in effect again; check that it works, or remove it and archive_mode");
+        }
+    }
+
+    private void checkFiles(BackupHost host) {
+        for (String file : host.edits()) {
+            plan.edits.add(
+                    "%s on %s was edited; move the edit to the section \"backup\" or a systemd drop-in, and use --overwrite"
+                            .formatted(file, host));
+        }
+        if (host.has(Fact.CHECKSUMS) && host.wanted().isPresent()) {
+            for (String file : host.changes()) {
+                String verb = host.files().containsKey(file) ? "new " : "remove ";
+                plan.changes
+                        .computeIfAbsent(
+                                verb + Path.of(file).getFileName(), any -> new ArrayList<>())
+                        .add(host.name());
+            }
+        }
+    }
+
+    private void warnOfLeftovers(BackupHost host) {
+        String former = host.get(Fact.REPOSITORY);
+        if (!former.isEmpty()
+                && !setup.section
+                        .map(it -> it.repository().location())
+                        .equals(Optional.of(former))) {
+            plan.warn(
+                    "the repository %s is kept, but gets no more backups or WAL; to restore from it, you need its former section \"backup\" with any keys",
+                    former);
+        }
+        if (host.has(Fact.UNREACHABLE) && host.wanted().isEmpty()) {
+            plan.warn(
+                    "%s is unreachable; if it comes back, disable any units matriarch-%s-* there",
+                    host, setup.cluster.name());
+        }
+    }
+
+    /** An outage of a repository that is in use must not prevent a repair of the cluster. */
+    private void checkAccess() {
+        List<BackupHost> failing =
+                setup.wanted.stream()
+                        .filter(host -> host.accessesStorage() || host.has(Fact.UNREACHABLE))
+                        .filter(host -> !host.has(Fact.ERROR) && host.listing().error().isPresent())
+                        .toList();
+        boolean outage = setup.isInUse() && failing.stream().anyMatch(this::keepsSettings);
+        for (BackupHost host : failing) {
+            String text =
+                    "%s could not use the repository %s: %s"
+                            .formatted(
+                                    host, setup.repository(), host.listing().error().orElseThrow());
+            if (outage) {
+                plan.warn("%s; run apply again when it is back", text);
+            } else {
+                plan.refuse("%s", text);
+            }
+        }
+    }
+
+    /** For an unreachable repository host, the members' files show whether its settings change. */
+    private boolean keepsSettings(BackupHost host) {
+        return host.has(Fact.UNREACHABLE)
+                ? setup.wanted.stream().noneMatch(BackupHost::changesProtocol)
+                : host.keepsConfig();
+    }
+
+    private void checkStanza() {
+        String stanza = setup.cluster.name();
+        if (setup.isOfAnotherDatabase() && !setup.awaitsRestore()) {
+            String text =
+                    "the stanza %s in %s belongs to another database, with the system ID %s"
+                            .formatted(
+                                    stanza,
+                                    setup.repository(),
+                                    setup.listing.orElseThrow().systemId().orElseThrow());
+            if (setup.isInUse()) {
+                plan.warn(
+                        "%s; after a major upgrade or its rollback, run this as postgres on the primary: %s --stanza=%s stanza-upgrade",
+                        text, BackupSection.command(setup.cluster), stanza);
+            } else {
+                plan.refuse("%s; choose another repository", text);
+            }
+        }
+        if (setup.lacksStanza() && setup.isInUse() && !setup.isFirstRun()) {
+            plan.edits.add(
+                    "%s has no stanza %s, although the cluster archives to it; check that its storage is mounted, or use --overwrite to begin again without backups"
+                            .formatted(setup.repository(), stanza));
+        }
+    }
+
+    private void warnOfExpiry(int keepDays) {
+        List<String> expiring =
+                setup.listing.map(it -> it.expiring(setup.now, keepDays)).orElse(List.of());
+        if (!expiring.isEmpty()
+                && setup.wanted.stream()
+                        .anyMatch(it -> it.accessesStorage() && !it.keepsConfig())) {
+            plan.warn(
+                    "with keep_days: %d, the next backup deletes these backups and their WAL: %s",
+                    keepDays, String.join(", ", expiring));
+        }
+    }
+}
