@@ -40,6 +40,7 @@ final class Survey {
     private final Map<String, Optional<PeerStatus>> responses = new HashMap<>();
     private final Map<String, ServerState> unregisteredServers = new HashMap<>();
     private Optional<LocalState> local = Optional.empty();
+    private Optional<ClusterView> viewAtStart = Optional.empty();
     private ServerState leaderServer = ServerState.UNKNOWN;
     private Optional<Runnable> done = Optional.empty();
     private int awaited;
@@ -50,6 +51,7 @@ final class Survey {
 
     /** Observes the local PostgreSQL, and asks all other members for their status. */
     void askMembers(Situation known, ObservationPort postgres, PeerPort peers) {
+        viewAtStart = known.view();
         // A query to a server that does not respond would delay the HA loop's own observations.
         if (known.running() || !known.local().postmasterAlive()) {
             postgres.observe(await(state -> local = Optional.of(state)));
@@ -169,7 +171,19 @@ final class Survey {
         Map<String, PeerAnswer> fresh = new HashMap<>();
         responses.forEach(
                 (name, status) -> fresh.put(name, new PeerAnswer(known.now(), false, status)));
-        return known.asked(fresh, local.orElse(known.local()));
+        return withStatusAtStart(known).asked(fresh, local.orElse(known.local()));
+    }
+
+    /**
+     * The leader publishes newer positions while the survey waits for a slow member. Compared with
+     * those, a standby that responded at once would seem to lack acknowledged commits.
+     */
+    private Situation withStatusAtStart(Situation known) {
+        Optional<ClusterView> view = known.view();
+        return viewAtStart
+                .filter(start -> view.isPresent() && start.leader().equals(view.get().leader()))
+                .map(start -> known.withView(view.get().withStatus(start.status())))
+                .orElse(known);
     }
 
     ServerState leaderServer() {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.port.DcsDiagnosis;
@@ -115,6 +117,20 @@ class ProblemMonitorTest implements DiagnosticsPort {
         assertThat(calls).containsExactly("observe", "probe", "probe", "probeServer");
         assertThat(first.getNow(null)).isSameAs(second.getNow(null));
         assertThat(monitor.problems()).extracting(Problem::code).containsExactly("no_primary");
+    }
+
+    @Test
+    void responsesAreComparedWithTheLeaderPositionsFromBeforeTheRequests() {
+        monitor.start(this);
+        ClusterStatus before = situation.cluster().status();
+        CompletableFuture<ProblemMonitor.Result> result = new CompletableFuture<>();
+        monitor.request(result);
+        pass(1, () -> {});
+        ClusterStatus newer = with(before, "optime", new Lsn(before.optime().bytes() + 4096));
+        situation = situation.withView(situation.cluster().withStatus(newer));
+        pass(2, () -> {});
+
+        assertThat(result.getNow(null).situation().cluster().status()).isEqualTo(before);
     }
 
     @Test

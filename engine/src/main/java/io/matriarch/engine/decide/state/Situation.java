@@ -495,20 +495,28 @@ public record Situation(
 
     /** The same after everybody was asked anew. */
     public Situation asked(Map<String, PeerAnswer> answers, LocalState seen) {
-        return with(seen, answers, memory);
+        return with(view, seen, answers, memory);
+    }
+
+    public Situation withView(ClusterView next) {
+        return with(Optional.of(next), local, peers, memory);
     }
 
     public Situation withMemory(Memory next) {
-        return next == memory ? this : with(local, peers, next);
+        return next == memory ? this : with(view, local, peers, next);
     }
 
-    private Situation with(LocalState seen, Map<String, PeerAnswer> answers, Memory next) {
+    private Situation with(
+            Optional<ClusterView> read,
+            LocalState seen,
+            Map<String, PeerAnswer> answers,
+            Memory next) {
         return new Situation(
                 me,
                 settings,
                 now,
                 wall,
-                view,
+                read,
                 lastView,
                 oldView,
                 silentSince,
