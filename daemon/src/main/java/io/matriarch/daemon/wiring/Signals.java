@@ -41,7 +41,15 @@ public final class Signals {
                     Proxy.newProxyInstance(
                             Signals.class.getClassLoader(), new Class<?>[] {handlerType}, run);
             Object signal = signalType.getConstructor(String.class).newInstance(name);
-            signalType.getMethod("handle", signalType, handlerType).invoke(null, signal, handler);
+            Object previous =
+                    signalType
+                            .getMethod("handle", signalType, handlerType)
+                            .invoke(null, signal, handler);
+            // The JVM installs no handler for a shutdown signal that is ignored at its start.
+            if (name.equals("HUP") && previous == handlerType.getField("SIG_IGN").get(null)) {
+                LOG.warn(
+                        "SIGHUP has no effect, because the daemon was started with that signal ignored, as by nohup; use \"matriarchctl reload\" instead");
+            }
             return true;
         } catch (ReflectiveOperationException e) {
             LOG.warn("this Java runtime cannot handle SIG{}", name, e);
