@@ -1,10 +1,8 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.daemon.http.ProcessIdentity;
 import io.matriarch.daemon.http.RestServer;
 import io.matriarch.daemon.logging.JournalFile;
 import io.matriarch.daemon.logging.Logs;
-import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.config.LocalConfig;
@@ -14,7 +12,6 @@ import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.plugin.DcsProviders;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.PeerProbe;
-import io.matriarch.engine.shell.Ended;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.lifecycle.StartupGuard;
@@ -22,30 +19,22 @@ import io.matriarch.postgres.pooler.Poolers;
 import io.matriarch.postgres.restore.BackupMonitor;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.LocalPostgresSetup;
+import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
-import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Ticker;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -71,15 +60,12 @@ public final class MemberProcess {
     private final Optional<Path> guardian;
     private final ServiceManager manager;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final OpenResources resources = new OpenResources();
     private final CertificateMonitor certificates = new CertificateMonitor(this::reloadTls);
-    private volatile RestClient client;
+    private final MemberClients clients = new MemberClients();
 
     /** That of the startup until the HA loop exists, which then owns it. */
     private volatile Supplier<EffectiveConfig> effective;
-
-    /** For the status page and the problem checks, which must not delay an election's requests. */
-    private volatile RestClient diagnosticClient;
 
     private volatile Optional<Running> running = Optional.empty();
     private volatile Optional<SuccessorQuorum> successorQuorum = Optional.empty();
@@ -105,7 +91,7 @@ public final class MemberProcess {
     public MemberProcess(LocalFile local, DcsProviders providers, Optional<Path> programs) {
         this.local = local;
         this.guardian = programs.map(folder -> folder.resolve("matriarch-guardian"));
-        this.manager = closing(ServiceManager.ofThisProcess());
+        this.manager = resources.add(ServiceManager.ofThisProcess());
         this.providers = providers;
     }
 
@@ -124,7 +110,7 @@ public final class MemberProcess {
             // An unusable TLS file: the message names it.
             throw new StartFailure(e.getMessage(), e);
         } finally {
-            close();
+            resources.close();
             if (!guarded) {
                 tellOfServer();
             }
@@ -152,12 +138,12 @@ public final class MemberProcess {
         // Closed last: it waits for the next primary, and by then this member must be out of the
         // way.
         Poolers poolers =
-                closing(
+                resources.add(
                         new Poolers(
                                 () -> effective.get().postgresql(),
                                 decision::execute,
                                 this::mayBePaused));
-        closing(decision);
+        resources.add(decision);
         Relay relay = new Relay();
         LocalPostgresSetup setup =
                 new LocalPostgresSetup(
@@ -167,7 +153,7 @@ public final class MemberProcess {
                         Optional.empty(),
                         guardian);
         // Before anything that takes time: a server may run whose lease is about to end.
-        LocalPostgres postgres = closing(new LocalPostgres(setup, first, decision, relay));
+        LocalPostgres postgres = resources.add(new LocalPostgres(setup, first, decision, relay));
         Dcs backend =
                 providers.open(
                         new DcsConfig(
@@ -177,15 +163,15 @@ public final class MemberProcess {
                                 first.settings().dcsTiming(),
                                 decision),
                         relay);
-        Predicate<String> isOtherDaemon = url -> isDuplicate(config, url);
+        Predicate<String> isOtherDaemon = url -> clients.isDuplicate(config, url);
         NameCheckedDcs dcs =
                 new NameCheckedDcs(backend, config.name(), isOtherDaemon, serverRuns());
-        DcsShutdown shutdown = closing(new DcsShutdown(dcs, decision));
-        closing(() -> successorQuorum.ifPresent(SuccessorQuorum::awaitTakeover));
+        DcsShutdown shutdown = resources.add(new DcsShutdown(dcs, decision));
+        resources.add(() -> successorQuorum.ifPresent(SuccessorQuorum::awaitTakeover));
         // Otherwise the HA loop would report the closed DCS, and the cluster without its leader.
-        closing(decision::finish);
+        resources.add(decision::finish);
         // After the DCS, because the leader's lease may depend on the Raft voter of this daemon.
-        openClients();
+        clients.open(local.config());
         reloadable(new StoreSection(dcs::reload, config.dcs()));
         ClusterStore store = new ClusterStore(dcs, config.scope(), decision, this::retryTimeout);
         return stopped.getCount() == 0
@@ -207,18 +193,6 @@ public final class MemberProcess {
         joined = true;
     }
 
-    /**
-     * On Kubernetes, the member key does not expire, and another Pod can get its address (decision
-     * 0056).
-     */
-    private boolean isDuplicate(LocalConfig config, String apiUrl) {
-        boolean mayBeReused = config.dcs().name().equals("kubernetes");
-        return ProcessIdentity.isOtherDaemon(client, apiUrl)
-                && !(mayBeReused
-                        && ProcessIdentity.isUnrelatedServer(
-                                client, apiUrl, config.scope().name(), config.name()));
-    }
-
     /** Whether the cluster is in maintenance mode, or the DCS cannot say. */
     private boolean mayBePaused() {
         return running.map(r -> r.member().report())
@@ -226,24 +200,11 @@ public final class MemberProcess {
                 .orElse(true);
     }
 
-    private void openClients() {
-        client = RestClient.ofMember(local.config().ctl());
-        diagnosticClient = RestClient.ofMember(local.config().ctl());
-    }
-
-    /** By its lock file; the member itself looks closer. */
     private boolean serverRuns() {
-        Path lock = local.dataDirectory().resolve("postmaster.pid");
-        try (Stream<String> lines = Files.lines(lock, StandardCharsets.ISO_8859_1)) {
-            return lines.findFirst()
-                    .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.trim())))
-                    .isPresent();
-        } catch (NoSuchFileException e) {
-            return false;
-        } catch (IOException | UncheckedIOException | NumberFormatException e) {
-            LOG.warn("could not read file \"{}\": {}", lock, ErrorText.of(e));
-            return false;
-        }
+        return PostmasterFile.read(local.dataDirectory())
+                .filter(file -> !file.singleUser())
+                .flatMap(file -> ProcessHandle.of(file.pid()))
+                .isPresent();
     }
 
     private int serve(
@@ -256,10 +217,11 @@ public final class MemberProcess {
         LocalConfig config = local.config();
         NameCheckedDcs dcs = backend.dcs();
         ClusterStore store = backend.store();
-        StoreLanes lanes = closing(new StoreLanes(dcs, config.scope(), decision, store::changed));
+        StoreLanes lanes =
+                resources.add(new StoreLanes(dcs, config.scope(), decision, store::changed));
         MemberMetrics metrics = new MemberMetrics(decision, lanes);
         metrics.guardian(postgres::guardianProtects);
-        PeerProbe peers = new PeerProbe(decision, () -> client);
+        PeerProbe peers = new PeerProbe(decision, clients::forCluster);
         GatedDcs gate = new GatedDcs(metrics.store());
         HaMember member =
                 new HaMember(
@@ -274,7 +236,7 @@ public final class MemberProcess {
         metrics.problems(member::problems);
         metrics.backups(member::backups);
         BackupMonitor backups =
-                closing(
+                resources.add(
                         postgres.procedures()
                                 .backupMonitor(member::report, () -> local.config().restore()));
         poolers.configure(config.poolers());
@@ -282,7 +244,7 @@ public final class MemberProcess {
         UpgradeService upgrade =
                 new UpgradeService(
                         postgres.procedures(),
-                        new UpgradeConnections(member, store, () -> client),
+                        new UpgradeConnections(member, store, clients::forCluster),
                         decision);
         RestoreService restore = restoreService(postgres, member, store, backups, decision);
         ElectionConnections election =
@@ -304,15 +266,15 @@ public final class MemberProcess {
                                 new FreshReports(member, postgres::look, decision),
                                 store,
                                 peers::ask,
-                                () -> diagnosticClient,
+                                clients::forDiagnostics,
                                 postgres::problems,
-                                new DaemonChecks(postgres, backups, () -> diagnosticClient),
+                                new DaemonChecks(postgres, backups, clients::forDiagnostics),
                                 this::reload,
                                 decision,
                                 Clock.systemUTC(),
                                 metrics));
         relay.tell(rest);
-        rest.serve(closing(upgrade), closing(restore));
+        rest.serve(resources.add(upgrade), resources.add(restore));
         start(new Running(member, rest, poolers, backups, backend), gate, postgres, decision);
         return awaitEnd(member, postgres, dcs);
     }
@@ -334,7 +296,7 @@ public final class MemberProcess {
         readFirst(parts.backend().store());
         decision.execute(gate::open);
         member.monitorProblems(diagnostics(postgres, dcs, parts, decision));
-        closing(StoreWarnings.begin(dcs, decision));
+        resources.add(StoreWarnings.begin(dcs, decision));
         new Practice(member.insight(), decision, PRACTICE).begin();
         manager.running(decision);
     }
@@ -343,7 +305,7 @@ public final class MemberProcess {
             LocalPostgres postgres, Dcs dcs, Running parts, DecisionLane decision) {
         return new DaemonDiagnostics(
                 postgres,
-                new PeerProbe(decision, () -> diagnosticClient),
+                new PeerProbe(decision, clients::forDiagnostics),
                 dcs,
                 local,
                 parts.member(),
@@ -361,7 +323,8 @@ public final class MemberProcess {
             DecisionLane decision) {
         return new RestoreService(
                 postgres.procedures(),
-                new RestoreConnections(member, store, () -> client, () -> local.config().poolers()),
+                new RestoreConnections(
+                        member, store, clients::forCluster, () -> local.config().poolers()),
                 decision,
                 () -> local.config().restore(),
                 backups);
@@ -370,17 +333,18 @@ public final class MemberProcess {
     private int awaitEnd(HaMember member, LocalPostgres postgres, NameCheckedDcs dcs)
             throws StartFailure {
         dcs.rejection().thenRunAsync(this::stop);
-        int code = await(member, new Farewell(postgres.ports().observation()));
+        MemberExit.await(member, postgres.ports().observation());
         if (dcs.rejection().isDone()) {
             throw new StartFailure(dcs.rejection().join().getMessage());
         }
-        return code;
+        return 0;
     }
 
     private JournalFile openJournal(LocalPostgres postgres) {
         Path data = local.dataDirectory();
         JournalFile journal =
-                closing(new JournalFile(data, local.config().log().directory().map(Path::of)));
+                resources.add(
+                        new JournalFile(data, local.config().log().directory().map(Path::of)));
         if (!serverRuns()) {
             postgres.stoppedSince().ifPresent(time -> UnrecordedStop.addTo(journal, time));
         }
@@ -389,31 +353,11 @@ public final class MemberProcess {
 
     private RestServer listen(RestServer.Parts parts) throws StartFailure {
         try {
-            RestServer rest = closing(new RestServer(parts));
+            RestServer rest = resources.add(new RestServer(parts));
             rest.start(local.restapi());
             return rest;
         } catch (IOException e) {
             throw new StartFailure(e.getMessage(), e);
-        }
-    }
-
-    private static int await(HaMember member, Farewell farewell) throws StartFailure {
-        try {
-            Ended end = member.ended().toCompletableFuture().get();
-            if (end.code() == 0) {
-                LOG.info(
-                        "the member has shut down{}",
-                        end.message().isEmpty() ? "" : ": " + end.message());
-                return 0;
-            }
-            farewell.say();
-            throw new StartFailure(end.message());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StartFailure("the daemon was interrupted", e);
-        } catch (ExecutionException e) {
-            throw new StartFailure(
-                    "the member stopped unexpectedly: " + ErrorText.of(e), e.getCause());
         }
     }
 
@@ -477,7 +421,7 @@ public final class MemberProcess {
         local.reload();
         Logs.apply(local.config().log());
         try {
-            openClients();
+            clients.open(local.config());
         } catch (IllegalArgumentException e) {
             LOG.error(
                     "could not reload the settings for requests to other members, keeping the old"
@@ -503,26 +447,9 @@ public final class MemberProcess {
         }
         switch (purpose) {
             case REST_SERVER -> running.ifPresent(r -> r.rest().reload(local.restapi()));
-            case REST_CLIENT -> openClients();
+            case REST_CLIENT -> clients.open(local.config());
             case POSTGRES -> running.ifPresent(r -> r.member().reload(local.config()));
             case RAFT -> LOG.debug("embedded Raft loads its TLS files at the next connection");
-        }
-    }
-
-    private <T extends AutoCloseable> T closing(T thing) {
-        opened.push(thing);
-        return thing;
-    }
-
-    private void close() {
-        while (!opened.isEmpty()) {
-            AutoCloseable thing = opened.pop();
-            try {
-                thing.close();
-            } catch (Exception e) {
-                // The end of the process: one thing that does not close must not keep the others.
-                LOG.warn("could not release a resource during shutdown", e);
-            }
         }
     }
 }
