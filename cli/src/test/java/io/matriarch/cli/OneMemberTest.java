@@ -43,6 +43,7 @@ class OneMemberTest {
         "dsn -r standby-leader, Can not find a suitable member",
         "dsn -r any -m pg1, --role and --member are mutually exclusive options",
         "query -r any -m pg1 -c x, --role and --member are mutually exclusive options",
+        "query --superuser -U x -c x, --superuser cannot be used with --username or --password",
         "query, You need to specify either --command or --file",
         "query -c x -f y, --file and --command are mutually exclusive options"
     })

@@ -62,6 +62,11 @@ class ApplySettingsTest extends ApplyFixture {
                                                 .text()
                                         + query))
                 .contains("42");
+        assertThat(
+                        hosts.admin(
+                                CTL
+                                        + "query demo --member node2 --superuser --command 'select 40 + 2'"))
+                .contains("42");
         Release.succeeded(hosts.machines.inNetworkOf(SshHosts.ADMIN, SCRAPE));
     }
 

@@ -5,6 +5,7 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
+import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PlugIns;
@@ -22,6 +23,7 @@ import io.matriarch.spi.Ticker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -194,6 +196,22 @@ public final class ConfiguredSessions implements Sessions {
         } catch (IllegalArgumentException e) {
             throw new CtlError("Invalid member address: " + e.getMessage(), e);
         }
+    }
+
+    @Override
+    public Optional<Credentials> superuser(GlobalOptions options, Optional<String> cluster) {
+        Map<String, String> login = new HashMap<>();
+        if (withoutStore(options, cluster).postgresqlSection().get("authentication")
+                        instanceof Map<?, ?> roles
+                && roles.get("superuser") instanceof Map<?, ?> role) {
+            role.forEach(
+                    (key, value) -> {
+                        if (value != null) {
+                            login.put(key.toString(), value.toString());
+                        }
+                    });
+        }
+        return Optional.of(new Credentials(login)).filter(it -> it.password().isPresent());
     }
 
     /** Found once and kept: a listing that repeats opens its store again and again. */

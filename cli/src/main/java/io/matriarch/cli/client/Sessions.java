@@ -1,6 +1,7 @@
 package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.plugin.RaftAdministration;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,4 +49,9 @@ public interface Sessions {
      * @throws io.matriarch.cli.terminal.CtlError if there are none
      */
     List<RoutedMember> named(GlobalOptions options);
+
+    /** The superuser of a member's file. Empty if the configuration has no password for it. */
+    default Optional<Credentials> superuser(GlobalOptions options, Optional<String> cluster) {
+        return Optional.empty();
+    }
 }

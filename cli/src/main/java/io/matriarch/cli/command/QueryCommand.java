@@ -1,8 +1,10 @@
 package io.matriarch.cli.command;
 
 import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.Sessions;
 import io.matriarch.cli.flow.MemberQuery;
 import io.matriarch.cli.flow.QueryResult;
+import io.matriarch.cli.generate.SuperuserLogin;
 import io.matriarch.cli.option.OneMember;
 import io.matriarch.cli.option.OptionalCluster;
 import io.matriarch.cli.option.OutputFormat;
@@ -11,6 +13,7 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Format;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.codec.FileErrors;
+import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.value.EncodedText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,6 +67,12 @@ final class QueryCommand extends CtlCommand {
     private boolean password;
 
     @Option(
+            names = "--superuser",
+            description =
+                    "Log in as the superuser of cluster.yml or of a member's file, to the database postgres by default. Without such a file, use your own credentials.")
+    private boolean superuser;
+
+    @Option(
             names = {"-d", "--dbname"},
             paramLabel = "NAME",
             description = "Database to connect to (default: PGDATABASE, then the user name).")
@@ -73,12 +82,7 @@ final class QueryCommand extends CtlCommand {
     Verdict act() throws InterruptedException {
         member.check();
         String sql = sql();
-        MemberQuery query =
-                new MemberQuery(
-                        surroundings(),
-                        Optional.ofNullable(username),
-                        password ? Optional.of(console().secret("Password")) : Optional.empty(),
-                        Optional.ofNullable(database));
+        MemberQuery query = query();
         try (CtlSession session = open(cluster.name())) {
             return watching.append(
                     surroundings(),
@@ -88,6 +92,29 @@ final class QueryCommand extends CtlCommand {
                         return result.verdict();
                     });
         }
+    }
+
+    private MemberQuery query() {
+        if (superuser && (username != null || password)) {
+            throw new CtlError("--superuser cannot be used with --username or --password");
+        }
+        Optional<Credentials> login = superuser ? configuredSuperuser() : Optional.empty();
+        if (login.isPresent()) {
+            return MemberQuery.asSuperuser(
+                    surroundings(), login.get(), Optional.ofNullable(database));
+        }
+        return new MemberQuery(
+                surroundings(),
+                Optional.ofNullable(username),
+                password ? Optional.of(console().secret("Password")) : Optional.empty(),
+                Optional.ofNullable(database));
+    }
+
+    private Optional<Credentials> configuredSuperuser() {
+        Sessions sessions = surroundings().sessions();
+        return sessions.file(options())
+                .flatMap(SuperuserLogin::of)
+                .or(() -> sessions.superuser(options(), cluster.name()));
     }
 
     private String sql() {

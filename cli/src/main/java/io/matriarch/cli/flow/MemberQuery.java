@@ -7,6 +7,7 @@ import io.matriarch.cli.terminal.OperatorTime;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.api.ClusterDocument;
+import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -26,7 +27,7 @@ import java.util.function.Function;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.postgresql.jdbc.PreferQueryMode;
 
-/** SQL on one member, as the operator and not as the daemon: with the operator's own account. */
+/** Runs SQL on one member, by default with the operator's own credentials. */
 public final class MemberQuery {
     private static final int CONNECT_SECONDS = 5;
 
@@ -42,6 +43,7 @@ public final class MemberQuery {
     private final String username;
     private final Optional<String> password;
     private final String database;
+    private final Credentials tls;
 
     /** What is not given comes from the variables that all clients of PostgreSQL read. */
     public MemberQuery(
@@ -49,7 +51,28 @@ public final class MemberQuery {
             Optional<String> username,
             Optional<String> password,
             Optional<String> database) {
+        this(surroundings, username, password, database, Credentials.NONE);
+    }
+
+    /** Logs in as the configured superuser, whose TLS settings override the variables. */
+    public static MemberQuery asSuperuser(
+            Surroundings surroundings, Credentials superuser, Optional<String> database) {
+        return new MemberQuery(
+                surroundings,
+                superuser.username().or(() -> Optional.of("postgres")),
+                superuser.password(),
+                database.or(() -> Optional.of("postgres")),
+                superuser);
+    }
+
+    private MemberQuery(
+            Surroundings surroundings,
+            Optional<String> username,
+            Optional<String> password,
+            Optional<String> database,
+            Credentials tls) {
         this.surroundings = surroundings;
+        this.tls = tls;
         this.username =
                 username.or(() -> variable("PGUSER"))
                         .orElseGet(() -> System.getProperty("user.name"));
@@ -105,6 +128,11 @@ public final class MemberQuery {
         variable("PGSSLROOTCERT").ifPresent(source::setSslRootCert);
         variable("PGSSLCERT").ifPresent(source::setSslCert);
         variable("PGSSLKEY").ifPresent(source::setSslKey);
+        tls.get("sslmode").ifPresent(source::setSslMode);
+        tls.get("sslrootcert").ifPresent(source::setSslRootCert);
+        tls.get("sslcert").ifPresent(source::setSslCert);
+        tls.get("sslkey").ifPresent(source::setSslKey);
+        tls.get("sslpassword").ifPresent(source::setSslPassword);
         source.setSslfactory(ClientKeyFactory.class.getName());
         // The session has the role's settings, as in psql, and PGOPTIONS overrides them.
         variable("PGOPTIONS").ifPresent(source::setOptions);
