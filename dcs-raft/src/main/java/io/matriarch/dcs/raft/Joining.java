@@ -143,7 +143,7 @@ final class Joining {
         }
         if (MemberFolder.hasLeft(folder) || !group.equals(GroupIdentity.ORIGINAL)) {
             throw new IOException(
-                    "no voter responds; check matriarchctl raft status, or correct raft.partner_addrs and restart this daemon");
+                    "no voter responds; check matriarchctl raft status, or correct raft.partner_addrs (in a generated cluster, edit the members in cluster.yml instead, and run \"matriarchctl apply DIR\"), and restart this daemon");
         }
         if (!silent.isEmpty()) {
             tell(

@@ -2,6 +2,7 @@ package io.matriarch.engine.upgrade;
 
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.engine.model.UpgradeState;
@@ -122,7 +123,8 @@ public record OrderPlanner(
                         "after this, only a backup can bring back PostgreSQL " + plan().from(),
                         "set postgresql.bin_dir to "
                                 + plan().binDir()
-                                + " in the configuration file of every member"));
+                                + " in the configuration file of every member"
+                                + GeneratedCluster.USE_APPLY));
     }
 
     public Result rollback() {

@@ -2,6 +2,7 @@ package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.SingleUserSettings;
 import io.matriarch.postgres.os.Cancellation;
@@ -210,8 +211,9 @@ final class Accounts {
                         account ->
                                 "the password of role \"%s\" does not match postgresql.authentication.%s;"
                                                 .formatted(account.name(), account.section())
-                                        + " correct the configuration file, or change the role's"
-                                        + " password with \\password in psql")
+                                        + " correct the configuration file"
+                                        + GeneratedCluster.USE_APPLY
+                                        + ", or change the role's password with \\password in psql")
                 .findFirst();
     }
 

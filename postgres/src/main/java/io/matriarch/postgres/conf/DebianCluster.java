@@ -1,6 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.postgres.server.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +88,7 @@ public record DebianCluster(Path directory) {
                 ? "move that directory out of "
                         + ForeignConfig.ETC
                         + ", change postgresql.config_dir and the other settings that refer to it, and restart the member"
+                        + GeneratedCluster.HOSTS_FIRST
                 : "run: mv " + file() + " " + renamed();
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.restore.RestoreTarget;
 import java.io.IOException;
@@ -163,6 +164,7 @@ final class BackupChoice {
                         ? "to use it, set postgresql.bin_dir to version "
                                 + ofBackup
                                 + " on all members, and restart the daemons"
+                                + GeneratedCluster.HOSTS_FIRST
                         : "a backup from before a major upgrade needs a separate cluster with the old version";
         return "it is from PostgreSQL %d, but this member runs %d; %s"
                 .formatted(ofBackup, installed, remedy);

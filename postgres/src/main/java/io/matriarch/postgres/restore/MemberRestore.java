@@ -1,6 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
@@ -184,7 +185,8 @@ public final class MemberRestore {
                         .orElseThrow(
                                 () ->
                                         new IOException(
-                                                "its configuration file has no section \"restore\"; add one, and run matriarchctl reload"));
+                                                "its configuration file has no section \"restore\"; add one, and run matriarchctl reload"
+                                                        + GeneratedCluster.USE_APPLY));
         return new BackupFetch(directory, programs, BackupTool.of(tool, programs), cluster);
     }
 

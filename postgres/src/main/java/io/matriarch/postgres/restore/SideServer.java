@@ -1,5 +1,6 @@
 package io.matriarch.postgres.restore;
 
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.postgres.conf.ConfigLine;
 import io.matriarch.postgres.os.Cancellation;
@@ -238,12 +239,13 @@ record SideServer(RestoreDirectory directory, ProgramRunner programs, DataSet se
         }
         if (text.contains("contains errors")) {
             return new IOException(
-                    "PostgreSQL rejects the configuration of the %s data: %s; install what is missing, or override the value in postgresql.parameters in this member's file"
+                    "PostgreSQL rejects the configuration of the %s data: %s; install what is missing, or override the value in postgresql.parameters in this member's file%s"
                             .formatted(
                                     set.text(),
                                     ProgramRunner.excerpt(
                                             text.substring(
-                                                    0, Math.max(0, text.indexOf("FATAL: "))))));
+                                                    0, Math.max(0, text.indexOf("FATAL: ")))),
+                                    GeneratedCluster.USE_APPLY));
         }
         int fatal = Math.max(0, Math.max(text.lastIndexOf("FATAL: "), text.lastIndexOf("PANIC: ")));
         return new IOException(

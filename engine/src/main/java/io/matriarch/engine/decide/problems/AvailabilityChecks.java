@@ -10,6 +10,7 @@ import static io.matriarch.engine.model.ProblemCode.SHUTDOWN_BLOCKED;
 
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ShutdownBlocker;
 import java.time.Duration;
@@ -145,8 +146,12 @@ final class AvailabilityChecks {
                 .criticalIf(s.mayTakeWrites())
                 .withEvidence(error)
                 .withRemedy(
-                        "correct postgresql.authentication.superuser in the file of %s, or its pg_hba rules, and then run \"%s\""
-                                .formatted(name, Commands.reload(s)));
+                        "correct the pg_hba rules%s, or postgresql.authentication.superuser in the file of %s%s; then run \"%s\""
+                                .formatted(
+                                        Commands.PG_HBA,
+                                        name,
+                                        GeneratedCluster.USE_APPLY,
+                                        Commands.reload(s)));
     }
 
     private Finding shutdownBlocked(ShutdownBlocker blocker) {

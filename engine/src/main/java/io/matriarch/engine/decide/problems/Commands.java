@@ -15,6 +15,9 @@ final class Commands {
 
     private static final Pattern SAFE_IN_DOUBLE_QUOTES = Pattern.compile("[^\"$`\\\\!]*");
 
+    /** Follows "the pg_hba rules": the daemon overwrites pg_hba.conf if they are a setting. */
+    static final String PG_HBA = " (with \"matriarchctl edit-config\", if they are set there)";
+
     private Commands() {}
 
     /** {@code matriarchctl VERB CLUSTER ARGUMENTS}. */
@@ -44,13 +47,13 @@ final class Commands {
         return ctl(s, "edit-config", "-s", RemovedMembers.KEY + "=[" + entries + "]");
     }
 
-    /** Runs the statement on this member. */
+    /** Runs the statement on this member, as the superuser. */
     static String sql(Situation s, String statement) {
         String word =
                 SAFE_IN_DOUBLE_QUOTES.matcher(statement).matches()
                         ? '"' + statement + '"'
                         : quoted(statement);
-        return ctl(s, "query", "--member", s.me().name()) + " --command " + word;
+        return ctl(s, "query", "--member", s.me().name(), "--superuser") + " --command " + word;
     }
 
     private static String quoted(String word) {

@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.problems;
 import io.matriarch.engine.decide.rules.SynchronousRules;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.CrossSiteMode;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Settings;
@@ -15,7 +16,8 @@ import java.util.Optional;
 /** Warns if the leader's site can hold the only copies of an acknowledged commit. */
 final class CrossSiteChecks {
     private static final String SET_SITE =
-            "set site in each member's configuration file, and restart the daemons";
+            "set site in each member's configuration file, and restart the daemons"
+                    + GeneratedCluster.USE_APPLY;
 
     private CrossSiteChecks() {}
 

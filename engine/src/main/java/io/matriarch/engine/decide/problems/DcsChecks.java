@@ -80,7 +80,7 @@ final class DcsChecks {
                                                 "a Raft voter has a slow disk, which can delay a failover, or stop writes if another voter fails")
                                         .withEvidence(evidence)
                                         .withRemedy(
-                                                "check the I/O and CPU load of that voter's host, or move its raft.data_dir to a faster disk"));
+                                                "check the I/O and CPU load of that voter's host, or move its Raft data to a faster disk that is mounted at raft.data_dir"));
     }
 
     private Optional<Finding> fullWitnesses() {

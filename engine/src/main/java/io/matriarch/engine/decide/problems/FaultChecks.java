@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.problems;
 
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.port.Fault;
 import java.util.List;
@@ -83,7 +84,8 @@ final class FaultChecks {
                 fault.fix()
                         .map(statement -> "run \"%s\" on %s".formatted(statement, name))
                         .orElse(
-                                "remove the parameter where you set it: with \"matriarchctl edit-config\", in the member's file, or in that file");
+                                "remove the parameter where you set it: with \"matriarchctl edit-config\", in that file, or in the member's file"
+                                        + GeneratedCluster.USE_APPLY);
         return readOnly()
                 .withRemedy(
                         "unless that is intended, %s; then run \"%s\""
@@ -116,8 +118,8 @@ final class FaultChecks {
                         "%s cannot log in to another member, so it may not replicate after a failover or a restart"
                                 .formatted(name))
                 .withRemedy(
-                        "run the GRANT that the error names, if any; otherwise correct the pg_hba rules of that member, or postgresql.authentication on %s; open connections keep working, so do not switch over or restart before that"
-                                .formatted(name));
+                        "run the GRANT that the error names, if any; otherwise correct the pg_hba rules of that member%s, or postgresql.authentication in the file of %s%s; open connections keep working, so do not switch over or restart before that"
+                                .formatted(Commands.PG_HBA, name, GeneratedCluster.USE_APPLY));
     }
 
     private Finding rewindObstacle() {
@@ -212,7 +214,9 @@ final class FaultChecks {
                         "a configuration file of PostgreSQL on %s has an error, so its next start would fail"
                                 .formatted(name))
                 .withRemedy(
-                        "the old values are still in effect; if Matriarch writes that file, make the change with \"matriarchctl edit-config\" or in the member's YAML file; otherwise "
+                        "the old values are still in effect; if Matriarch writes that file, make the change with \"matriarchctl edit-config\" or in the member's file"
+                                + GeneratedCluster.USE_APPLY
+                                + "; otherwise "
                                 + correctAndReload());
     }
 
@@ -221,7 +225,10 @@ final class FaultChecks {
                         ProblemCode.MEMBER_CONFIG_INVALID,
                         "the daemon of %s could not reload its configuration, and keeps the old one"
                                 .formatted(name))
-                .withRemedy("the daemon's log has the whole error; " + correctAndReload());
+                .withRemedy(
+                        "the daemon's log has the whole error; "
+                                + correctAndReload()
+                                + "; in a generated cluster, only undo an edit of that file, and make changes with cluster.yml and \"matriarchctl apply DIR\"");
     }
 
     private Finding dynamicConfig() {
@@ -237,8 +244,8 @@ final class FaultChecks {
                         ProblemCode.DUTY_FAILING,
                         "a routine task of the daemon on %s keeps failing".formatted(name))
                 .withRemedy(
-                        "fix the cause on %s; the daemon tries again in each HA loop cycle, so only a change of the member's file needs a reload"
-                                .formatted(name));
+                        "fix the cause on %s; the daemon tries again in each HA loop cycle, so a reload is needed only after a change of the member's file%s"
+                                .formatted(name, GeneratedCluster.USE_APPLY));
     }
 
     private String correctAndReload() {

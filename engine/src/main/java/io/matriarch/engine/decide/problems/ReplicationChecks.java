@@ -12,6 +12,7 @@ import io.matriarch.engine.decide.rules.Rewinds;
 import io.matriarch.engine.decide.state.ConfirmedWal;
 import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Sizes;
@@ -181,8 +182,13 @@ final class ReplicationChecks {
                         AUTHENTICATION_FAILED,
                         "%s is not streaming, because %s rejects its login".formatted(name, source))
                 .withRemedy(
-                        "unless the password has only expired, correct postgresql.authentication.replication in the YAML file of %s, or the pg_hba rules of %s, and then run \"%s\""
-                                .formatted(name, source, Commands.ctl(s, "reload")));
+                        "unless the password has only expired, correct the pg_hba rules of %s%s, or postgresql.authentication.replication in the file of %s%s; then run \"%s\""
+                                .formatted(
+                                        source,
+                                        Commands.PG_HBA,
+                                        name,
+                                        GeneratedCluster.USE_APPLY,
+                                        Commands.ctl(s, "reload")));
     }
 
     private Optional<Finding> paused(PostgresStatus status) {

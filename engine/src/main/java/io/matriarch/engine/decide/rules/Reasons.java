@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.model.Reason;
@@ -75,6 +76,7 @@ public final class Reasons {
                         + " never promoted",
                 "remove the tag from the configuration file of "
                         + member
+                        + GeneratedCluster.USE_APPLY
                         + ", then run: "
                         + command("reload", " " + member));
     }

@@ -6,6 +6,7 @@ import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.Explanation.Prospect;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Reason.Kind;
@@ -68,7 +69,9 @@ class ForesightTest {
                         leading().peer("c", false, END, Map.of("nofailover", true)),
                         "c has the nofailover tag (or failover_priority: 0), so it is"
                                 + " never promoted",
-                        "remove the tag from the configuration file of c, then run:"
+                        "remove the tag from the configuration file of c"
+                                + GeneratedCluster.USE_APPLY
+                                + ", then run:"
                                 + " matriarchctl reload demo c"),
                 Arguments.of(
                         Kind.TIMELINE,

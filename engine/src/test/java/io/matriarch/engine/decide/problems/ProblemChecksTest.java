@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,11 @@ class ProblemChecksTest {
      * @param evidence a part of the first problem's evidence
      * @param advice a part of its remedy and command
      */
+    /** The ways in which a remedy can refer to a member's YAML file. */
+    private static final Pattern MEMBERS_FILE =
+            Pattern.compile(
+                    "member's (\\w+ )?file|(the|YAML|configuration) file of|correct the file|postgresql\\.authentication");
+
     private record Row(Incident incident, String expected, String evidence, String advice) {
         @Override
         public String toString() {
@@ -500,7 +506,7 @@ class ProblemChecksTest {
                                 .slot("etl", 200 * MB),
                         "warning slot_retains_wal",
                         "etl retains 200 MB",
-                        ": matriarchctl query demo --member a --command \"SELECT pg_drop_replication_slot('etl')\""),
+                        ": matriarchctl query demo --member a --superuser --command \"SELECT pg_drop_replication_slot('etl')\""),
                 new Row(
                         onPrimary()
                                 .where(s -> s.configured("maximum_lag_on_slot", "100MB"))
@@ -713,6 +719,20 @@ class ProblemChecksTest {
                 .containsExactly(row.expected().split(", "));
         assertThat(problems.get(0).evidence()).contains(row.evidence());
         assertThat(problems.get(0).advice()).contains(row.advice());
+    }
+
+    @ParameterizedTest
+    @MethodSource({"leadership", "dcs", "server", "replication", "faults"})
+    void aRemedyWorksOnAGeneratedCluster(Row row) {
+        for (Problem problem : row.incident().after(A_WHILE)) {
+            String advice = problem.advice();
+            if (MEMBERS_FILE.matcher(advice).find()) {
+                assertThat(advice).contains("cluster.yml");
+            }
+            if (advice.contains("matriarchctl query")) {
+                assertThat(advice).contains("--superuser");
+            }
+        }
     }
 
     static Stream<Named<Incident>> routine() {
