@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ class CompatibilityPageTest {
                         .filter(text -> text.startsWith(SECTION))
                         .flatMap(String::lines)
                         .filter(line -> line.startsWith("| `"))
-                        .map(line -> line.split("`")[1])
+                        .flatMap(line -> subjects(line).stream())
                         .collect(Collectors.toSet());
         CommandLine tool = new RootCommand(surroundings()).line(List.of());
         assertThat(rows).containsAll(tool.getSubcommands().keySet());
@@ -48,6 +49,22 @@ class CompatibilityPageTest {
                                 command.getCommandSpec()
                                         .options()
                                         .forEach(option -> hasRow(name + " ", option, rows)));
+    }
+
+    /** The names in a row's first cell. An option there belongs to the command before it. */
+    private static List<String> subjects(String row) {
+        List<String> subjects = new ArrayList<>();
+        String command = "";
+        for (String quoted : row.split("\\|")[1].split(",")) {
+            String name = quoted.replace("`", "").strip();
+            if (name.startsWith("-")) {
+                subjects.add(command + name);
+            } else {
+                subjects.add(name);
+                command = name.split(" ")[0] + " ";
+            }
+        }
+        return subjects;
     }
 
     /** Under one of its names. */

@@ -99,13 +99,14 @@ final class Report {
             text.append("\n| ")
                     .append(section.subject())
                     .append(" | Compared with Patroni |\n|---|---|\n");
+            VerdictTable table = new VerdictTable(section);
             rows.forEach(
                     (item, row) -> {
                         if (item.section() == section && item.isListed()) {
-                            text.append("| `").append(item.name()).append("` | ");
-                            text.append(verdict(item, row)).append(" |\n");
+                            table.add(item.name(), verdict(item, row));
                         }
                     });
+            text.append(table.text());
         }
         return text.toString();
     }

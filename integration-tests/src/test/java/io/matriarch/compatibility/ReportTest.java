@@ -87,6 +87,19 @@ class ReportTest {
     }
 
     @Test
+    void itemsWithTheSameVerdictShareARow() {
+        VerdictTable table = new VerdictTable(Section.TOOL);
+        List.of("dsn", "dsn --role", "pause", "pause --wait")
+                .forEach(name -> table.add(name, "same"));
+        List.of("dsn --group", "pause --group").forEach(name -> table.add(name, "missing"));
+        assertThat(table.text().lines())
+                .containsExactly(
+                        "| `dsn`, `--role` | same |",
+                        "| `pause`, `--wait` | same |",
+                        "| `dsn --group`, `pause --group` | missing |");
+    }
+
+    @Test
     void aRowOfRefusalsSaysSo() {
         Item other = Item.route("GET", "/patroni");
         for (Item item : List.of(ROUTE, other)) {

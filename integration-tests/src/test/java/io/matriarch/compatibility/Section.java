@@ -11,7 +11,8 @@ enum Section {
     TOOL(
             "Command-line tool",
             "Command or option",
-            "`matriarchctl` accepts the commands and options of `patronictl`."),
+            "`matriarchctl` accepts the commands and options of `patronictl`. In the table, an"
+                    + " option belongs to the last command before it in its row."),
     DAEMON("The daemon's command line", "Option", "`matriarch FILE` replaces `patroni FILE`."),
     STORE(
             "Keys in the DCS",

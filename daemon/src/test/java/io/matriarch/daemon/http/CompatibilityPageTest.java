@@ -23,7 +23,8 @@ class CompatibilityPageTest {
                 .filter(text -> text.startsWith(section + "\n"))
                 .flatMap(String::lines)
                 .filter(line -> line.startsWith("| `"))
-                .map(line -> line.split("`")[1])
+                .flatMap(line -> Arrays.stream(line.split("\\|")[1].split(",")))
+                .map(name -> name.replace("`", "").strip())
                 .collect(Collectors.toSet());
     }
 
