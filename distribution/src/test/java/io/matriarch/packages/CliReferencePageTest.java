@@ -33,16 +33,35 @@ class CliReferencePageTest {
             the same text with `--help`. For examples, see [Using matriarchctl](matriarchctl.md).
 
             A program's own options go before the command, and the command's options go after \
-            it: `matriarchctl -c node1.yml list --format json`.
+            it: `matriarchctl -c node1.yml list --format json`. The usage of a command names all its \
+            arguments. The [common ones](#common-arguments) are described only once.
 
             <!-- Generated from the help texts. Do not edit. To regenerate, run: %s -->
             """;
 
+    /** The arguments of these commands are those that many others have too. */
+    private static final List<String> TYPICAL = List.of("history", "promote-cluster", "topology");
+
     @Test
     void pageIsUpToDate() throws IOException {
         StringBuilder page = new StringBuilder(INTRODUCTION.formatted(REGENERATE));
-        appendCommand(page, Ctl.described());
-        appendCommand(page, new CommandLine(new Main()));
+        CommandLine ctl = Ctl.described();
+        List<String> common =
+                TYPICAL.stream()
+                        .flatMap(name -> allRows(ctl.getSubcommands().get(name)).stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        appendCommand(page, ctl, List.of());
+        page.append("\n### Common arguments\n\nThese have the same meaning in every command");
+        page.append(" that takes them, unless its own table describes them.\n");
+        appendTable(page, "Argument", common);
+        appendSubcommands(page, ctl, common);
+
+        CommandLine daemon = new CommandLine(new Main());
+        appendCommand(page, daemon, List.of());
+        page.append("\nThe commands below describe only the arguments that differ from these.\n");
+        appendSubcommands(page, daemon, allRows(daemon));
         if (Boolean.getBoolean("cli.write")) {
             Files.writeString(PAGE, page);
         }
@@ -51,7 +70,17 @@ class CliReferencePageTest {
                 .isEqualTo(page.toString());
     }
 
-    private static void appendCommand(StringBuilder page, CommandLine command) {
+    private static void appendSubcommands(
+            StringBuilder page, CommandLine command, List<String> described) {
+        for (CommandLine each : subcommands(command)) {
+            appendCommand(page, each, described);
+            appendSubcommands(page, each, described);
+        }
+    }
+
+    /** Leaves out the rows in {@code described}, which the page already has. */
+    private static void appendCommand(
+            StringBuilder page, CommandLine command, List<String> described) {
         command.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF));
         CommandSpec spec = command.getCommandSpec();
         page.append(spec.parent() == null ? "\n## " : "\n### ").append(spec.qualifiedName());
@@ -60,26 +89,36 @@ class CliReferencePageTest {
         String synopsis = command.getHelp().synopsis(usage.length()).strip();
         page.append("\n\n```\n").append(usage).append(synopsis).append("\n```\n");
 
-        List<CommandLine> subcommands =
-                command.getSubcommands().values().stream()
-                        .distinct()
-                        .filter(each -> !each.getCommandSpec().usageMessage().hidden())
-                        .toList();
-        appendTable(page, "Argument", argumentRows(spec.positionalParameters()));
-        appendTable(page, "Option", argumentRows(spec.options()));
-        appendTable(page, "Command", subcommands.stream().map(each -> commandRow(each)).toList());
+        appendTable(page, "Argument", argumentRows(spec.positionalParameters(), described));
+        appendTable(page, "Option", argumentRows(spec.options(), described));
+        appendTable(
+                page,
+                "Command",
+                subcommands(command).stream().map(each -> commandRow(each)).toList());
         Map<String, String> codes = spec.usageMessage().exitCodeList();
         appendTable(
                 page,
                 "Exit code",
                 codes.keySet().stream().map(code -> row(code, codes.get(code))).toList());
-        subcommands.forEach(each -> appendCommand(page, each));
     }
 
-    private static List<String> argumentRows(List<? extends ArgSpec> arguments) {
+    private static List<CommandLine> subcommands(CommandLine command) {
+        return command.getSubcommands().values().stream()
+                .distinct()
+                .filter(each -> !each.getCommandSpec().usageMessage().hidden())
+                .toList();
+    }
+
+    private static List<String> allRows(CommandLine command) {
+        return argumentRows(command.getCommandSpec().args(), List.of());
+    }
+
+    private static List<String> argumentRows(
+            List<? extends ArgSpec> arguments, List<String> described) {
         return arguments.stream()
                 .filter(argument -> !argument.hidden() && !isSubcommandHelp(argument))
                 .map(argument -> row("`" + syntax(argument) + "`", argument.description()))
+                .filter(row -> !described.contains(row))
                 .toList();
     }
 
