@@ -6,6 +6,8 @@ import io.matriarch.engine.config.declared.Declarations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +18,15 @@ import org.junit.jupiter.api.Test;
 class EnvironmentTablesTest {
     private static final Path PAGE = Path.of("..", "docs", "environment.md");
     private static final String BEGIN = "## All configuration variables\n";
+    private static final String INTRODUCTION =
+            """
+
+            This chapter is generated from the source code. The name of a variable ends with the \
+            setting that it sets: `PATRONI_LOG_FILE_SIZE` sets `file_size` in the section `log`.
+
+            | Section | Variables |
+            |---|---|
+            """;
 
     @Test
     void listsEveryVariableThatSetsASetting() throws IOException {
@@ -35,17 +46,34 @@ class EnvironmentTablesTest {
     }
 
     private static String tables() {
-        StringBuilder text =
-                new StringBuilder(
-                        "\nThis chapter is generated from the source code. Each variable also"
-                                + " works with the prefix `MATRIARCH_`.\n");
-        table("Member", EnvironmentVariables.paths(), text);
+        Map<String, String> paths = new TreeMap<>(EnvironmentVariables.paths());
         for (String dcs : Declarations.stores()) {
             if (!dcs.equals("exhibitor")) {
-                table("`" + dcs + "`", variablesOf(dcs), text);
+                paths.putAll(variablesOf(dcs));
             }
         }
-        return text.toString();
+        Map<String, List<String>> bySection = new TreeMap<>();
+        StringBuilder irregular = new StringBuilder();
+        paths.forEach(
+                (name, path) -> {
+                    String variable = "`PATRONI_" + name + "`";
+                    int dot = path.lastIndexOf('.');
+                    String key = path.substring(dot + 1).toUpperCase(Locale.ROOT);
+                    if (("_" + name).endsWith("_" + key)) {
+                        String section = path.substring(0, Math.max(dot, 0));
+                        bySection.computeIfAbsent(section, any -> new ArrayList<>()).add(variable);
+                    } else {
+                        irregular.append(
+                                "- " + variable + " is an old name, and sets `" + path + "`.\n");
+                    }
+                });
+        StringBuilder text = new StringBuilder(INTRODUCTION);
+        bySection.forEach(
+                (section, variables) -> {
+                    String title = section.isEmpty() ? "Top level" : "`" + section + "`";
+                    text.append("| " + title + " | " + String.join(", ", variables) + " |\n");
+                });
+        return text + "\n" + irregular;
     }
 
     /** Sets each variable, to prove that it reaches its setting. */
@@ -60,13 +88,5 @@ class EnvironmentTablesTest {
             paths.put(name, path);
         }
         return paths;
-    }
-
-    private static void table(String title, Map<String, String> paths, StringBuilder text) {
-        text.append("\n### ").append(title).append("\n\n| Variable | Setting |\n|---|---|\n");
-        new TreeMap<>(paths)
-                .forEach(
-                        (name, path) ->
-                                text.append("| `PATRONI_" + name + "` | `" + path + "` |\n"));
     }
 }
