@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The reference part of the manual's page on settings is what the code declares. */
@@ -24,14 +26,24 @@ class SettingsPageTest {
                     "postgresql.authentication.replication",
                     "postgresql.authentication.rewind");
 
+    /** The row of this section says that it is not supported. */
+    private static final String UNSUPPORTED = "citus";
+
+    /** The page describes these under "Settings per role". */
+    private static final Pattern PER_ROLE =
+            Pattern.compile(
+                    "(parameters|pg_hba|pg_ident|pg_hosts)_(primary|replica|standby_leader)");
+
     /** Text above the table of a section. */
     private static final Map<String, String> NOTES =
             Map.of(
                     "restapi.authentication",
                     "`ctl.authentication` has the same settings.",
                     "postgresql",
-                    "These settings can also be set in the dynamic configuration, except the first"
-                            + " seven (`listen` to `authentication`).",
+                    "These settings can also be set in the dynamic configuration, except those from"
+                            + " `listen` to `authentication`. `parameters`, `pg_hba`, `pg_ident` and"
+                            + " `pg_hosts` have [a variant for each role](#settings-per-role), such as"
+                            + " `pg_hba_replica`.",
                     "postgresql.authentication.superuser",
                     "The sections `replication` and `rewind` have the same settings.",
                     "bootstrap.dcs",
@@ -70,6 +82,7 @@ class SettingsPageTest {
             boolean controlled = section.endsWith(".parameters");
             if (!Declarations.stores().contains(section)
                     && !ALIKE.contains(section)
+                    && !section.equals(UNSUPPORTED)
                     && (!shared || controlled)) {
                 table(section, text);
             }
@@ -82,22 +95,55 @@ class SettingsPageTest {
         if (NOTES.containsKey(section)) {
             text.append("\n\n").append(NOTES.get(section));
         }
-        text.append("\n\n| Setting | Type | Default | A change takes effect | Description |\n");
-        text.append("|---|---|---|---|---|\n");
-        Declarations.section(section)
-                .values()
-                .forEach(setting -> text.append(row(setting)).append('\n'));
+        List<Setting> settings =
+                Declarations.section(section).values().stream()
+                        .filter(setting -> !PER_ROLE.matcher(setting.key()).matches())
+                        .toList();
+        // The top level mostly has sections, whose own tables say when a change takes effect.
+        Optional<InForce> shared = section.isEmpty() ? Optional.empty() : sharedEffect(settings);
+        if (shared.isPresent()) {
+            boolean exceptions = settings.stream().anyMatch(each -> differs(each, shared.get()));
+            text.append("\n\nA change takes effect ").append(shared.get().told());
+            text.append(exceptions ? ", unless the description says otherwise." : ".");
+            text.append("\n\n| Setting | Type | Default | Description |\n|---|---|---|---|\n");
+        } else {
+            text.append("\n\n| Setting | Type | Default | A change takes effect | Description |\n");
+            text.append("|---|---|---|---|---|\n");
+        }
+        settings.forEach(setting -> text.append(row(setting, shared)).append('\n'));
     }
 
-    private static String row(Setting setting) {
+    /** When a change takes effect, if that is the same for at least three settings in four. */
+    private static Optional<InForce> sharedEffect(List<Setting> settings) {
+        return settings.stream()
+                .map(Setting::inForce)
+                .filter(when -> when != InForce.EACH)
+                .filter(
+                        when ->
+                                4 * settings.stream().filter(each -> differs(each, when)).count()
+                                        <= settings.size())
+                .findFirst();
+    }
+
+    private static boolean differs(Setting setting, InForce when) {
+        return setting.inForce() != when && setting.inForce() != InForce.EACH;
+    }
+
+    private static String row(Setting setting, Optional<InForce> shared) {
         String usual = setting.usual().isEmpty() ? "" : "`" + setting.usual() + "`";
-        return "| `%s` | %s | %s | %s | %s |"
+        String when = setting.inForce() == InForce.EACH ? "" : setting.inForce().told();
+        String rest = setting.meaning();
+        if (shared.isEmpty()) {
+            rest = when + " | " + rest;
+        } else if (differs(setting, shared.get())) {
+            rest += " A change takes effect " + when + ".";
+        }
+        return "| `%s` | %s | %s | %s |"
                 .formatted(
                         setting.key(),
                         setting.type().allowed(),
                         setting.required() ? "required" : usual,
-                        setting.inForce() == InForce.EACH ? "" : setting.inForce().told(),
-                        setting.meaning())
+                        rest)
                 .replace("|  |", "| |")
                 .replace("|  |", "| |");
     }
