@@ -309,7 +309,8 @@ class BackupRepositoriesTest {
         hosts.admin(CTL + "restore demo --finish --force");
         hosts.on(hosts.primary(), TOOL + "--type=diff backup");
         awaitBackups(hosts.primary(), 3);
-        assertThat(hosts.admin(APPLY)).contains("Nothing to do");
+        // The result of the last restore test was lost with the DCS.
+        assertThat(apply("")).contains("[1/1] test a restore", PASSED);
     }
 
     private void generate(String options) throws Exception {
