@@ -83,6 +83,8 @@ class BackupsPageTest {
     void withPgBackRest() throws Exception {
         assertThat(run(ADMIN, pgBackRest().get(1))).contains("The restore test has passed");
         restoreAfter(blocks(PAGE, "The schedule").get(0));
+        // After a backup that follows the last commit, the rebuild would replay no commit.
+        run(ADMIN, "systemctl stop matriarch-demo-backup.timer");
         rebuild(() -> blocks(PAGE, REBUILD));
         assertThat(
                         run(
