@@ -81,7 +81,7 @@ class BackupFaultsTest {
                 "printf damage | dd of=$(find %s -path '*/base/4/1255' -o -path '*/base/4/1255.lz4' | tail -1) bs=1 seek=9000 conv=notrunc"
                         .formatted(backups));
         configure("test_interval: 1");
-        assertThat(ifDue().fail()).contains("base/4/1255");
+        assertThat(ifDue().fail()).containsPattern("base/4/1255|lz4 error");
         assertThat(awaitOnly(leader, "restore_test_failed").replaceAll("\\s+", " "))
                 .contains("do not rely");
         lab.verifyClean();

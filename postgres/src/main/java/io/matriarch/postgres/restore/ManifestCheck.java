@@ -6,7 +6,6 @@ import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.BackupLabel;
 import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +28,8 @@ record ManifestCheck(RestoreDirectory directory, ProgramRunner programs) {
 
     /** Does nothing unless the backup has a manifest of its own, and has not been started. */
     void run(Path data) throws IOException {
-        if (!hasOwnManifest(data)) {
+        Optional<Path> manifest = ownManifest(data);
+        if (manifest.isEmpty()) {
             return;
         }
         ProgressReport report = new ProgressReport(directory);
@@ -39,6 +39,7 @@ record ManifestCheck(RestoreDirectory directory, ProgramRunner programs) {
                         List.of(
                                 programs.installation().get().tool("pg_verifybackup"),
                                 "--no-parse-wal",
+                                "--manifest-path=" + manifest.get(),
                                 data.toString()),
                         Map.of("LC_ALL", "C"),
                         LIMIT,
@@ -69,13 +70,22 @@ record ManifestCheck(RestoreDirectory directory, ProgramRunner programs) {
                 : line.contains("error:");
     }
 
-    /** A member that was cloned keeps that manifest, and a backup of the member may contain it. */
-    private static boolean hasOwnManifest(Path data) throws IOException {
-        Path manifest = data.resolve("backup_manifest");
+    /**
+     * Barman appends the backup's ID to the name. A backup can also contain older manifests,
+     * because a member that was cloned or restored keeps them.
+     */
+    private static Optional<Path> ownManifest(Path data) throws IOException {
         Optional<Lsn> start = BackupLabel.read(data).map(BackupLabel::start);
-        return Files.exists(manifest)
-                && START.matcher(FileTree.tail(manifest))
-                        .results()
-                        .anyMatch(range -> start.equals(Optional.of(Lsn.parse(range.group(1)))));
+        for (Path file : FileTree.entries(data)) {
+            if (FileTree.name(file).startsWith("backup_manifest")
+                    && START.matcher(FileTree.tail(file))
+                            .results()
+                            .anyMatch(
+                                    range ->
+                                            start.equals(Optional.of(Lsn.parse(range.group(1)))))) {
+                return Optional.of(file);
+            }
+        }
+        return Optional.empty();
     }
 }
