@@ -61,14 +61,7 @@ public final class HistoryEvidence {
             case READS_ADVANCE ->
                     new Kind("snapshots with a written entry", 10, HistoryEvidence::readsOfEntries);
             case NO_LOST_WAKE_UP ->
-                    new Kind(
-                            "changes of watched entries",
-                            10,
-                            history ->
-                                    WatchChecks.dueHints(history).stream()
-                                            .map(WatchChecks.DueHint::change)
-                                            .distinct()
-                                            .count());
+                    new Kind("changes of watched entries", 10, WatchChecks::checkedChanges);
             case KNOWN_ENDINGS, NO_ANSWER_FROM_NOWHERE, DEADLINES_KEPT ->
                     new Kind(
                             "calls while the DCS was unreachable",

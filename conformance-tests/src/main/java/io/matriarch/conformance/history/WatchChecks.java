@@ -24,11 +24,26 @@ final class WatchChecks {
                 .toList();
     }
 
+    /**
+     * Counts the changes for which a lost hint would have shown. That includes the last write,
+     * because a history ends before its hints are due only if they have arrived.
+     */
+    static long checkedChanges(History history) {
+        Optional<Asked> lastWrite =
+                history.calls().stream()
+                        .filter(call -> call.action() == Action.WRITE)
+                        .max(Comparator.comparingLong(Asked::number))
+                        .filter(call -> call.applied() && call.invoked() - history.healed() >= 0);
+        return Stream.concat(dueHints(history).stream().map(DueHint::change), lastWrite.stream())
+                .distinct()
+                .count();
+    }
+
     /** A client must have got a hint of this change by that time. */
-    record DueHint(Asked change, Lifetime client, long end) {}
+    private record DueHint(Asked change, Lifetime client, long end) {}
 
     /** Leaves out the hints that delays have postponed beyond the end of their client. */
-    static List<DueHint> dueHints(History history) {
+    private static List<DueHint> dueHints(History history) {
         List<DueHint> hints = new ArrayList<>();
         List<Asked> changes = changes(history);
         for (Lifetime client : history.clients()) {
