@@ -10,6 +10,7 @@ import io.matriarch.upgrade.UpgradeLab;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,11 +33,14 @@ class BackupFaultsTest {
     void withPgBackRest() throws Exception {
         Node leader = lab.start(LabBackupTool.PGBACKREST, 15, 1);
         injectFaults(
-                leader, "pgbackrest/backup/demo/2*F", "chmod 0 pgbackrest", "chmod 750 pgbackrest");
+                leader,
+                "pgbackrest/backup/demo/2*F",
+                () -> lab.members.shell("chmod 0 pgbackrest"),
+                () -> lab.members.shell("chmod 750 pgbackrest"));
 
         assertThat(leader.request("GET", "/patroni", "").body())
                 .contains("\"full_backup_due\": false");
-        lab.backUp(leader);
+        lab.on(leader, "pgbackrest --stanza=demo --type=full --repo1-retention-full=2 backup");
         lab.members.shell("rm -r $(ls -d pgbackrest/backup/demo/2* | tail -n 1)");
         assertThat(lab.restore("--to-end", "--promote").succeed()).contains("files were deleted");
         cluster.await(
@@ -59,11 +63,12 @@ class BackupFaultsTest {
         injectFaults(
                 lab.start(LabBackupTool.BARMAN, 15, 1),
                 "barman/demo/base/2*",
-                "mv node1-home/.barman.conf hidden",
-                "mv hidden node1-home/.barman.conf");
+                () -> Files.move(lab.file("node1-home/.barman.conf"), lab.file("hidden")),
+                () -> Files.move(lab.file("hidden"), lab.file("node1-home/.barman.conf")));
     }
 
-    private void injectFaults(Node leader, String backups, String cutOff, String reconnect)
+    private void injectFaults(
+            Node leader, String backups, Callable<?> cutOff, Callable<?> reconnect)
             throws Exception {
         awaitWindow(leader);
         assertThat(ifDue().succeed()).contains("test_interval is not set");
@@ -98,7 +103,7 @@ class BackupFaultsTest {
         takeASlowFirstBackup(leader);
         awaitWindow(leader);
 
-        lab.members.shell(cutOff);
+        cutOff.call();
         cluster.await(
                 "the problem",
                 () ->
@@ -107,7 +112,7 @@ class BackupFaultsTest {
                                 .contains("backup_repository_unreadable"));
         assertThat(leader.request("GET", "/metrics", "").body())
                 .containsPattern("matriarch_backup_repository_readable\\S+ 0\n");
-        lab.members.shell(reconnect);
+        reconnect.call();
         awaitWindow(leader);
     }
 
