@@ -19,7 +19,6 @@ import io.matriarch.postgres.pooler.Poolers;
 import io.matriarch.postgres.restore.BackupMonitor;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.LocalPostgresSetup;
-import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
@@ -201,10 +200,7 @@ public final class MemberProcess {
     }
 
     private boolean serverRuns() {
-        return PostmasterFile.read(local.dataDirectory())
-                .filter(file -> !file.singleUser())
-                .flatMap(file -> ProcessHandle.of(file.pid()))
-                .isPresent();
+        return StartupGuard.hasServer(local.dataDirectory());
     }
 
     private int serve(

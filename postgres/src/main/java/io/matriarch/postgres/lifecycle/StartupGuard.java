@@ -69,6 +69,14 @@ public final class StartupGuard implements AutoCloseable {
         return !GuardianProcess.others(directory, Optional.empty()).isEmpty();
     }
 
+    /** Whether the process in postmaster.pid exists. It is not checked to be PostgreSQL. */
+    public static boolean hasServer(Path dataDirectory) {
+        return PostmasterFile.read(dataDirectory)
+                .filter(file -> !file.singleUser())
+                .flatMap(file -> ProcessHandle.of(file.pid()))
+                .isPresent();
+    }
+
     /**
      * Guards the primary if that is needed. A failure is logged, not thrown. The caller must hold
      * the lock of the data directory, because no other daemon would extend this guardian's
