@@ -74,7 +74,7 @@ build_packages() {
     [ "$sources" != "$(packaged_sources_id)" ] || echo "$sources $(packages_id)" >"$stamp"
 }
 
-packages_id() { cksum target/packages/* 2>&1; }
+packages_id() { find target/packages -type f -exec cksum {} + 2>&1 | sort; }
 
 # run_suite_tests NAME OPTION...: builds what the suite needs and runs its tests, once for each PostgreSQL version.
 run_suite_tests() {

@@ -160,7 +160,8 @@ class ReleaseTest {
     @Test
     void theChecksumsCoverEveryFile() throws Exception {
         assertThat(shell("cd \"$1\"; sha256sum --check SHA256SUMS", release.directory()))
-                .contains(".tar.gz: OK", ".deb: OK", ".rpm: OK", ".cdx.json: OK");
+                .contains(".tar.gz: OK", ".deb: OK", ".rpm: OK", ".cdx.json: OK")
+.contains("_all.deb: OK", ".noarch.rpm: OK");
     }
 
     @Test

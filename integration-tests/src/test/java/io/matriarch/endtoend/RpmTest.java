@@ -93,6 +93,7 @@ class RpmTest {
         install(release.file(".rpm"));
         String daemon = startDaemon();
         trustsTheCasOfTheSystem();
+        installsPatronisNames(new Release(release.directory().resolve("optional")).file(".rpm"));
         upgrade(release, daemon);
         remove(daemon);
     }
@@ -165,6 +166,17 @@ class RpmTest {
     private void awaitListing(String command) {
         await().atMost(TIMEOUT)
                 .until(() -> system.inside(command).text(), it -> it.contains("node1"));
+    }
+
+    /** The daemon does not run in Patroni's unit, so it does not prevent the removal. */
+    private void installsPatronisNames(Path rpm) throws Exception {
+        succeeded(rpm("--install", "--nodeps", rpm.toString()));
+        awaitListing(LIST.replace("matriarchctl", "patronictl"));
+        assertThat(inside("cat /usr/lib/systemd/system/patroni.service"))
+                .contains("ExecStart=/usr/bin/patroni /etc/patroni/patroni.yml");
+
+        succeeded(rpm("--erase", "matriarch-patroni"));
+        assertThat(inside("find /usr /etc -name '*patroni*' ! -path '/usr/lib/matriarch/*'")).isEmpty();
     }
 
     private void upgrade(Release release, String daemon) throws Exception {

@@ -27,7 +27,12 @@ public final class FormerUnit {
 
     private static final Pattern UNIT_NAME = Pattern.compile("%[fiIjJnNpP]");
 
-    private record Setting(String section, String key, String value) {}
+    private record Setting(String section, String key, String value) {
+        /** A setting about the new unit, such as the manual's guard, would keep it from starting. */
+        boolean isKept() {
+            return !REPLACED.matcher(key).matches() && !value.endsWith("/matriarch.service");
+        }
+    }
 
     private final List<Setting> settings;
 
@@ -83,10 +88,7 @@ public final class FormerUnit {
     String paragraph(String section) {
         String lines =
                 settings.stream()
-                        .filter(
-                                it ->
-                                        it.section().equals(section)
-                                                && !REPLACED.matcher(it.key()).matches())
+                        .filter(it -> it.section().equals(section) && it.isKept())
                         .map(it -> it.key() + "=" + value(it) + "\n")
                         .collect(Collectors.joining());
         return lines.isEmpty() ? "" : "# From the former unit.\n" + lines + "\n";

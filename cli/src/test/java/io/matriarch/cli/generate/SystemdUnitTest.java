@@ -51,6 +51,15 @@ class SystemdUnitTest {
     }
 
     @Test
+    void dropsTheGuardOfTheMigration() throws IOException {
+        String guard =
+                "[Unit]\nAssertPathExists=!/etc/systemd/system/multi-user.target.wants/matriarch.service\n";
+
+        assertThat(generated(FORMER + guard, Optional.empty()))
+                .isEqualTo(generated(FORMER, Optional.empty()));
+    }
+
+    @Test
     void keepsTheEnvironmentOfTheFormerUnitButNotItsSupervision() throws IOException {
         String unit = generated(FORMER, Optional.empty());
         assertThat(unit.lines())
