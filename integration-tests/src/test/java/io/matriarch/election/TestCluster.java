@@ -1,5 +1,9 @@
 package io.matriarch.election;
 
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,10 +32,10 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A cluster on the loopback interface for one test. After the test it is stopped, and its logs are
- * kept if the test has failed.
+ * A cluster on the loopback interface, for one test or {@linkplain #shared shared}. Its logs are
+ * kept if a test fails.
  */
-public final class TestCluster implements AfterEachCallback {
+public final class TestCluster implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     /** How many rows {@link Node#commitRows} commits. */
     public static final int ROWS = 100;
 
@@ -44,6 +48,31 @@ public final class TestCluster implements AfterEachCallback {
     private Lab lab;
     private List<Node> nodes = List.of();
     private Optional<Path> home = Optional.empty();
+    private Optional<Setup> sharedSetup = Optional.empty();
+    private boolean reusable;
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    /** Starts a shared cluster. */
+    @FunctionalInterface
+    public interface Setup {
+        void run() throws Exception;
+    }
+
+    /**
+     * For a static field. The tests of the class reuse the cluster until one of them fails or
+     * leaves a daemon down. The next test then gets a new cluster.
+     */
+    public static TestCluster shared(Setup setup) {
+        TestCluster cluster = new TestCluster();
+        cluster.sharedSetup = Optional.of(setup);
+        return cluster;
+    }
+
+    /** Closes the resource, such as a disk, after the cluster has stopped. */
+    public <T extends AutoCloseable> T own(T resource) {
+        resources.push(resource);
+        return resource;
+    }
 
     /**
      * Starts a healthy cluster, and returns its primary. Except on embedded Raft, that is node1.
@@ -287,11 +316,41 @@ public final class TestCluster implements AfterEachCallback {
     }
 
     @Override
+    public void beforeEach(ExtensionContext context) throws Exception {
+        if (sharedSetup.isPresent() && !reusable) {
+            sharedSetup.get().run();
+        }
+    }
+
+    @Override
     public void afterEach(ExtensionContext context) throws Exception {
+        reusable =
+                sharedSetup.isPresent()
+                        && context.getExecutionException().isEmpty()
+                        && nodes.stream().allMatch(this::daemonRuns);
         try {
             keepLogsIfFailed(context);
         } finally {
+            if (!reusable) {
+                afterAll(context);
+            }
+        }
+    }
+
+    private boolean daemonRuns(Node node) {
+        Process daemon = lab.daemon(node.name());
+        return daemon != null && daemon.isAlive();
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) throws Exception {
+        reusable = false;
+        try {
             stop();
+        } finally {
+            while (!resources.isEmpty()) {
+                resources.pop().close();
+            }
         }
     }
 

@@ -32,14 +32,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OperationsTest {
-    @RegisterExtension static final HealthCluster SHARED = new HealthCluster();
+    @RegisterExtension static final HealthCluster SHARED = new HealthCluster(OperationsTest::start);
 
     private final TestCluster cluster = SHARED.members();
     private Node primary;
     private Node replica;
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         SHARED.members()
                 .start(
                         Plans.replace(

@@ -37,7 +37,7 @@ class BusyPrimaryTest {
     private static final int CPU_SECONDS = Integer.getInteger("health.cpu.seconds", SECONDS);
     private static final int BUSY_LOOPS_PER_CORE = 4;
 
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster();
+    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(BusyPrimaryTest::start);
 
     private final TestCluster members = CLUSTER.members();
     private Node primary;
@@ -46,8 +46,7 @@ class BusyPrimaryTest {
     /** Any restart of PostgreSQL ends this session, also one that keeps the postmaster. */
     private Connection session;
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         LabPlan plan = HealthCluster.plan(Store.ETCD3, "failover");
         // Commits can only keep waiting for node2 if node3 cannot replace it.
         CLUSTER.members()

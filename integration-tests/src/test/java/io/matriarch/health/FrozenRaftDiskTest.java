@@ -22,12 +22,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FrozenRaftDiskTest {
     private static final Pattern RAFT_LEADER = Pattern.compile("(\\S+) +\\| yes +\\| leader ");
 
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster();
+    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(FrozenRaftDiskTest::start);
 
     private final TestCluster members = CLUSTER.members();
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         CLUSTER.startWithRaftAndLogOnDataDisk(HealthCluster.plan(Store.RAFT, "failover"));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.health;
 
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A cluster in which PostgreSQL is made to hang, shared by the tests of one class. */
-public final class HealthCluster implements AfterEachCallback, AfterAllCallback {
+public final class HealthCluster implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
     static final Duration LOOP_WAIT = Duration.ofSeconds(2);
 
@@ -35,9 +36,13 @@ public final class HealthCluster implements AfterEachCallback, AfterAllCallback 
     private static final int DISK_MEGABYTES = 500;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final TestCluster cluster = new TestCluster();
+    private final TestCluster cluster;
     private final Map<String, FrozenDisk> dataDisks = new HashMap<>();
     private final Map<String, FrozenDisk> walDisks = new HashMap<>();
+
+    public HealthCluster(TestCluster.Setup setup) {
+        cluster = TestCluster.shared(setup);
+    }
 
     static LabPlan plan(Store store, String mode) {
         return Plans.withDynamic(
@@ -76,8 +81,8 @@ public final class HealthCluster implements AfterEachCallback, AfterAllCallback 
     private void prepareDisks(LabPlan plan) throws Exception {
         cluster.prepare(plan);
         for (Node node : cluster.nodes()) {
-            dataDisks.put(node.name(), FrozenDisk.mount(DISK_MEGABYTES));
-            walDisks.put(node.name(), FrozenDisk.mount(DISK_MEGABYTES));
+            dataDisks.put(node.name(), cluster.own(FrozenDisk.mount(DISK_MEGABYTES)));
+            walDisks.put(node.name(), cluster.own(FrozenDisk.mount(DISK_MEGABYTES)));
             Path data = dataDisk(node).folder("postgresql").resolve("data");
             Path wal = walDisk(node).folder("postgresql").resolve("wal");
             edit(node, "data_dir: " + node.dataDirectory(), "data_dir: " + data);
@@ -144,20 +149,17 @@ public final class HealthCluster implements AfterEachCallback, AfterAllCallback 
     }
 
     @Override
+    public void beforeEach(ExtensionContext context) throws Exception {
+        cluster.beforeEach(context);
+    }
+
+    @Override
     public void afterEach(ExtensionContext context) throws Exception {
-        cluster.keepLogsIfFailed(context);
+        cluster.afterEach(context);
     }
 
     @Override
     public void afterAll(ExtensionContext context) throws Exception {
-        try {
-            cluster.afterEach(context);
-        } finally {
-            for (Map<String, FrozenDisk> disks : List.of(dataDisks, walDisks)) {
-                for (FrozenDisk disk : disks.values()) {
-                    disk.close();
-                }
-            }
-        }
+        cluster.afterAll(context);
     }
 }

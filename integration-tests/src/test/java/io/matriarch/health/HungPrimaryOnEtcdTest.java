@@ -10,10 +10,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class HungPrimaryOnEtcdTest extends HungPrimaryCases {
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster();
+    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(HungPrimaryOnEtcdTest::start);
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         CLUSTER.startOnDisks(HealthCluster.plan(Store.ETCD3, "failover"));
     }
 

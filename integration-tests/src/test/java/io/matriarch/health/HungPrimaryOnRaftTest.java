@@ -8,10 +8,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class HungPrimaryOnRaftTest extends HungPrimaryCases {
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster();
+    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(HungPrimaryOnRaftTest::start);
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         CLUSTER.startOnDisks(HealthCluster.plan(Store.RAFT, "failover"));
     }
 

@@ -19,17 +19,20 @@ class IdleWalTest {
     /** The background writer logs the running transactions up to 15 s after the last change. */
     private static final Duration SETTLE = Duration.ofSeconds(20);
 
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster();
+    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(IdleWalTest::start);
 
-    @Test
-    void theProbesWriteNoWal() throws Exception {
-        Node primary =
-                CLUSTER.members()
+    private static void start() throws Exception {
+        CLUSTER.members()
                         .start(
                                 Plans.replace(
                                         HealthCluster.plan(Store.ETCD3, "off"),
                                         "max_connections:",
                                         "autovacuum: 'off'\n        max_connections:"));
+    }
+
+    @Test
+    void theProbesWriteNoWal() throws Exception {
+        Node primary = CLUSTER.members().awaitHealthy();
         // Sets the hint bits of the catalogs. With checksums, a later read would log them.
         primary.execute("vacuum");
         Thread.sleep(SETTLE.toMillis());

@@ -19,12 +19,11 @@ import org.junit.jupiter.api.function.Executable;
 @Tag("real")
 @Tag("long")
 class ObserveModeTest {
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster();
+    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(ObserveModeTest::start);
 
     private final TestCluster members = CLUSTER.members();
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         CLUSTER.startOnDisks(HealthCluster.plan(Store.ETCD3, "observe"));
     }
 

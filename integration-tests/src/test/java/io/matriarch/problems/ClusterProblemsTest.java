@@ -19,16 +19,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class ClusterProblemsTest {
-    @RegisterExtension static final SharedCluster SHARED = new SharedCluster();
+    @RegisterExtension static final TestCluster SHARED = TestCluster.shared(ClusterProblemsTest::start);
 
-    private final TestCluster cluster = SHARED.cluster();
+    private final TestCluster cluster = SHARED;
     private final Operator operator = new Operator(cluster);
     private Node primary;
     private Node replica;
 
-    @BeforeAll
-    static void start() throws Exception {
-        SHARED.cluster().start(LabPlan.three().withMembers(2).timed(20, 2, 8));
+    private static void start() throws Exception {
+        SHARED.start(LabPlan.three().withMembers(2).timed(20, 2, 8));
     }
 
     @BeforeEach

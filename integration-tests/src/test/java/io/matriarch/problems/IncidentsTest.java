@@ -30,18 +30,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class IncidentsTest {
-    @RegisterExtension static final SharedCluster SHARED = new SharedCluster();
+    @RegisterExtension static final TestCluster SHARED = TestCluster.shared(IncidentsTest::start);
     @RegisterExtension final Browser browser = new Browser();
 
-    private final TestCluster cluster = SHARED.cluster();
+    private final TestCluster cluster = SHARED;
     private final Operator operator = new Operator(cluster);
     private final IncidentReport report = new IncidentReport(cluster, browser);
     private final List<Connection> sessions = new ArrayList<>();
     private Node primary;
     private Node replica;
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         String parameters =
                 String.join(
                         "\n        ",
@@ -54,7 +53,7 @@ class IncidentsTest {
         LabPlan plan =
                 Plans.replace(LabPlan.three().timed(30, 2, 10), "encoding: UTF8", "auth: md5");
         Node first =
-                SHARED.cluster().start(Plans.replace(plan, "wal_keep_size: 128MB", parameters));
+                SHARED.start(Plans.replace(plan, "wal_keep_size: 128MB", parameters));
         first.execute(
                 "create role shop login password 'shop'; create table orders (id int); grant all on orders to shop");
     }

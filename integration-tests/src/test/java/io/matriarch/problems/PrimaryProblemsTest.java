@@ -23,15 +23,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class PrimaryProblemsTest {
-    @RegisterExtension static final SharedCluster SHARED = new SharedCluster();
+    @RegisterExtension static final TestCluster SHARED = TestCluster.shared(PrimaryProblemsTest::start);
 
-    private final TestCluster cluster = SHARED.cluster();
+    private final TestCluster cluster = SHARED;
     private final Operator operator = new Operator(cluster);
     private Node primary;
     private Node replica;
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         LabPlan plan = LabPlan.three().timed(30, 2, 10);
         plan = Plans.withDynamic(plan, "primary_health: {mode: observe, timeout: 10}");
         plan =
@@ -39,7 +38,7 @@ class PrimaryProblemsTest {
                         plan,
                         "max_connections: 50",
                         "max_connections: 50\n        wal_level: logical\n        archive_mode: 'on'\n        archive_command: 'true'");
-        SHARED.cluster().start(plan);
+        SHARED.start(plan);
     }
 
     @BeforeEach

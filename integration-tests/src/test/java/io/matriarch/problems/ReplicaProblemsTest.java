@@ -18,15 +18,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class ReplicaProblemsTest {
-    @RegisterExtension static final SharedCluster SHARED = new SharedCluster();
+    @RegisterExtension static final TestCluster SHARED = TestCluster.shared(ReplicaProblemsTest::start);
 
-    private final TestCluster cluster = SHARED.cluster();
+    private final TestCluster cluster = SHARED;
     private final Operator operator = new Operator(cluster);
     private Node primary;
     private Node replica;
 
-    @BeforeAll
-    static void start() throws Exception {
+    private static void start() throws Exception {
         LabPlan plan = LabPlan.three().timed(20, 2, 8);
         plan = Plans.replace(plan, "use_pg_rewind: true", "use_pg_rewind: false");
         plan = Plans.replace(plan, "- data-checksums", "- auth: md5");
@@ -36,7 +35,7 @@ class ReplicaProblemsTest {
                         plan,
                         "wal_keep_size: 128MB",
                         "wal_keep_size: 16MB\n        max_slot_wal_keep_size: 32MB");
-        SHARED.cluster().start(plan);
+        SHARED.start(plan);
     }
 
     @BeforeEach
