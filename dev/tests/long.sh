@@ -4,6 +4,7 @@
 suites=dev/tests/long-suites.ini
 results=dev/tests/long-results.md
 no_limit=999999
+unpacked=target/unpacked
 
 suite_names() { sed -n 's/^\[\(.*\)\]$/\1/p' "$suites"; }
 
@@ -69,12 +70,24 @@ build_packages() {
         return
     fi
     rm -rf target/packages "$stamp"
+    [ ! -L $unpacked ] || rm -rf --one-file-system "$(readlink $unpacked)" $unpacked
     dev/package target/packages
     # A file that was edited during the build may be in the packages in either state.
     [ "$sources" != "$(packaged_sources_id)" ] || echo "$sources $(packages_id)" >"$stamp"
 }
 
 packages_id() { find target/packages -type f -exec cksum {} + 2>&1 | sort; }
+
+# Sets $home to the unpacked archive. The suites share it, because its CDS archives take most of a minute and fit only one path.
+# It is outside the checkout, so that the user postgres can read it.
+unpack_archive() {
+    if [ ! -O $unpacked ]; then
+        home=$(mktemp -d)
+        tar -xzf target/packages/*.tar.gz --strip-components=1 -C "$home"
+        ln -sfn "$home" $unpacked
+    fi
+    home=$(readlink $unpacked)
+}
 
 # run_suite_tests NAME OPTION...: builds what the suite needs and runs its tests, once for each PostgreSQL version.
 run_suite_tests() {
@@ -89,14 +102,14 @@ run_suite_tests() {
         *) options+=(-Dtests.excluded= -Dtests.forks=1) ;;
     esac
     read -r -a own <<<"$(suite_value "$1" options)"
-    options+=("${own[@]}" "${@:2}" -Dtests.stage.skip=false "-Dtests.home=$home" "${common[@]}")
     if [[ $module = *integration-tests* ]]; then
         # The clusters run from the package, on its own Java runtime.
         goal=verify
         build_packages
-        tar -xzf target/packages/*.tar.gz --strip-components=1 -C "$home"
+        unpack_archive
         options+=("-Dmatriarch.packages=$top/target/packages")
     fi
+    options+=("${own[@]}" "${@:2}" -Dtests.stage.skip=false "-Dtests.home=$home" "${common[@]}")
     [ ${#versions[@]} -gt 0 ] || maven -pl "$module" -am "$goal" "${options[@]}"
     for version in "${versions[@]}"; do
         MATRIARCH_TEST_PGBIN=$(dev/postgresql "$version") \

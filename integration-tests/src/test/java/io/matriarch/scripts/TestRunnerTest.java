@@ -277,17 +277,22 @@ class TestRunnerTest {
     }
 
     @Test
-    void thePackagesAreBuiltOnceForEachStateOfTheirSources() throws Exception {
+    void thePackagesAreBuiltOnceForEachStateOfTheirSources(@TempDir Path temporary) throws Exception {
         tree.write("dev/tests/long-suites.ini", SUITES.replace("postgres", "integration-tests"));
         tree.script(
                 "dev/package",
                 "echo packaged >>calls.txt; mkdir -p $1; tar -czf $1/m.tar.gz dev/stage");
         tree.commit();
+        tree.setVariable("TMPDIR", temporary.toString());
         assertThat(packageBuildsAfter("true")).isOne();
+        Path unpacked = Path.of(tree.run("readlink target/unpacked").lastLine());
 
         tree.commit();
         assertThat(packageBuildsAfter("echo >>postgres/src/test/OneTest.java")).isZero();
+        assertThat(tree.run("cat calls.txt").output()).contains("-Dtests.home=" + unpacked);
+        assertThat(unpacked.resolve("stage")).exists();
         assertThat(packageBuildsAfter("echo new >postgres/New.java")).isOne();
+        assertThat(unpacked).doesNotExist();
 
         tree.commit();
         assertThat(packageBuildsAfter("true")).as("the same files, now committed").isZero();
