@@ -49,7 +49,8 @@ record Cell(HostFault fault, Role target, Role raftLeader, Optional<Limits> limi
         if (fault instanceof NetworkFault.CutLink link) {
             return target.compareTo(link.peer()) < 0 ? List.of(Role.values()) : List.of();
         }
-        return List.of(target, target == Role.REPLICA ? Role.SYNC : Role.REPLICA);
+        // The cells of the other roles show the fault on a Raft follower.
+        return target == Role.REPLICA ? List.of(target) : List.of(target, Role.REPLICA);
     }
 
     /** Such as {@code fsync-1s/replica/raft-on-replica}. */

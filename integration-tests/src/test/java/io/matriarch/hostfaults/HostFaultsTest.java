@@ -38,14 +38,8 @@ class HostFaultsTest {
 
     @TestFactory
     @Tag("long")
-    Stream<DynamicTest> replicaNetwork() {
-        return cells(Role.REPLICA, NetworkFault.class);
-    }
-
-    @TestFactory
-    @Tag("long")
-    Stream<DynamicTest> replicaLocal() {
-        return cells(Role.REPLICA, LocalFault.class);
+    Stream<DynamicTest> replica() {
+        return cells(Role.REPLICA, HostFault.class);
     }
 
     @TestFactory
