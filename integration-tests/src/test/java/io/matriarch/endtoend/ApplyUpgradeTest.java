@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that release 602306fa has generated and installed is upgraded with {@code apply}. */
+/** A cluster that an earlier release has generated is upgraded with {@code apply}, under writes. */
 @Tag("long")
 class ApplyUpgradeTest {
     private static final List<String> NODES = List.of("node1", "node2", "node3");
@@ -31,10 +31,7 @@ class ApplyUpgradeTest {
 
     @Test
     void keepsPostgresRunningWithItsSettings() throws Exception {
-        Files.copy(new Release(OldRelease.FOURTH.packages()).file(".deb"), root.resolve("old.deb"));
-        BareMachines.createRoot(
-                root,
-                SshHosts.SSH + SshHosts.installation().get(0) + "apt-get install -y /old.deb");
+        createRootWith(OldRelease.FOURTH);
         try (SshHosts hosts = new SshHosts(directory, root)) {
             hosts.boot(3);
             hosts.admin(SshHosts.installation().get(2) + INSTALL + UPGRADE);
@@ -53,6 +50,33 @@ class ApplyUpgradeTest {
             assertThat(chores.apply("")).contains("change the password of postgres");
             chores.failOver();
         }
+    }
+
+    @Test
+    void keepsPostgresRunningAfterTheFirstReleaseWithApply() throws Exception {
+        createRootWith(OldRelease.FIFTH);
+        try (SshHosts hosts = new SshHosts(directory, root)) {
+            hosts.boot(3);
+            hosts.admin(SshHosts.installation().get(2) + APPLY);
+            Chores chores = new Chores(hosts);
+            List<String> before = state(hosts);
+            hosts.admin(UPGRADE);
+            for (String name : NODES) {
+                hosts.on(name, UPGRADE);
+            }
+
+            assertThat(chores.apply("")).contains("restart the daemon of " + hosts.primary());
+
+            assertThat(state(hosts)).isEqualTo(before);
+            chores.failOver();
+        }
+    }
+
+    private void createRootWith(OldRelease release) throws Exception {
+        Files.copy(new Release(release.packages()).file(".deb"), root.resolve("old.deb"));
+        BareMachines.createRoot(
+                root,
+                SshHosts.SSH + SshHosts.installation().get(0) + "apt-get install -y /old.deb");
     }
 
     private static List<String> state(SshHosts hosts) throws Exception {
