@@ -316,12 +316,17 @@ public final class Main implements Callable<Integer> {
         local.warnings().forEach(LoggerFactory.getLogger(Main.class)::warn);
         MemberProcess process = new MemberProcess(local, providers, programs());
         handleEnd(process::stop);
-        Signals.handle("HUP", process::reload);
+        if (Signals.handle("HUP", process::reload) == Signals.Result.IGNORED) {
+            LoggerFactory.getLogger(Main.class)
+                    .warn(
+                            "SIGHUP has no effect, because the daemon was started with that signal ignored, as by nohup; use \"matriarchctl reload\" instead");
+        }
         return process.run();
     }
 
     private static void handleEnd(Runnable stop) throws StartFailure {
-        if (!(Signals.handle("TERM", stop) & Signals.handle("INT", stop))) {
+        if (Signals.handle("TERM", stop) == Signals.Result.UNSUPPORTED
+                || Signals.handle("INT", stop) == Signals.Result.UNSUPPORTED) {
             throw new StartFailure(
                     "this Java runtime cannot handle signals; use a runtime that includes the"
                             + " module jdk.unsupported");

@@ -13,15 +13,22 @@ import org.slf4j.LoggerFactory;
 public final class Signals {
     private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
 
+    /** Whether a handler was installed. */
+    public enum Result {
+        HANDLED,
+        /** The JVM installs no handler for a shutdown signal that is ignored at its start. */
+        IGNORED,
+        UNSUPPORTED
+    }
+
     private Signals() {}
 
     /**
      * Runs the task, on a thread of its own, each time the signal arrives.
      *
      * @param name without SIG
-     * @return false if this runtime cannot do it
      */
-    public static boolean handle(String name, Runnable task) {
+    public static Result handle(String name, Runnable task) {
         try {
             Class<?> signalType = Class.forName("sun.misc.Signal");
             Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
@@ -45,15 +52,12 @@ public final class Signals {
                     signalType
                             .getMethod("handle", signalType, handlerType)
                             .invoke(null, signal, handler);
-            // The JVM installs no handler for a shutdown signal that is ignored at its start.
-            if (name.equals("HUP") && previous == handlerType.getField("SIG_IGN").get(null)) {
-                LOG.warn(
-                        "SIGHUP has no effect, because the daemon was started with that signal ignored, as by nohup; use \"matriarchctl reload\" instead");
-            }
-            return true;
+            return previous == handlerType.getField("SIG_IGN").get(null)
+                    ? Result.IGNORED
+                    : Result.HANDLED;
         } catch (ReflectiveOperationException e) {
             LOG.warn("this Java runtime cannot handle SIG{}", name, e);
-            return false;
+            return Result.UNSUPPORTED;
         }
     }
 }

@@ -3,7 +3,6 @@ package io.matriarch.daemon.wiring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.daemon.logging.Logs;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,14 +10,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SignalsTest {
     /** The process under test. */
     public static void main(String[] arguments) {
-        Logs.early();
-        Signals.handle("HUP", () -> {});
-        Logs.drain();
+        System.out.println(Signals.handle("HUP", () -> {}));
     }
 
     @ParameterizedTest
-    @CsvSource({"--ignore-signal=HUP, true", "--default-signal=HUP, false"})
-    void anIgnoredSighupIsReported(String option, boolean reported) throws Exception {
+    @CsvSource({"--ignore-signal=HUP, IGNORED", "--default-signal=HUP, HANDLED"})
+    void anIgnoredSighupIsReported(String option, String result) throws Exception {
         Process process =
                 new ProcessBuilder(
                                 "env",
@@ -32,6 +29,6 @@ class SignalsTest {
                         .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
-        assertThat(output.contains("SIGHUP has no effect")).as(output).isEqualTo(reported);
+        assertThat(output.lines()).contains(result);
     }
 }
