@@ -19,7 +19,9 @@ class DroppedTableTest {
         Node leader = lab.start(LabBackupTool.PGBACKREST, 15, 1);
         leader.editConfiguration("restore: {", "restore: {test_interval: 7d, ");
         lab.members.ctl("reload", "demo", "--force").succeed();
-        assertThat(lab.restore("--test", "--if-due").succeed()).contains("test has passed");
+        assertThat(lab.restore("--test", "--if-due").succeed())
+                .contains("test has passed")
+                .doesNotContain("psql");
         assertThat(leader.request("GET", "/explain", "").body())
                 .contains("restorable_from", "tested_at");
         Path history = lab.file("pgbackrest/archive/demo/15-1/00000002.history");

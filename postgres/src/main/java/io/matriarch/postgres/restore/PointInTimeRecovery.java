@@ -70,10 +70,11 @@ record PointInTimeRecovery(
             if (open) {
                 HeldLocks.find(wal(end)).ifPresent(it -> advice.add(it.advice()));
             }
-            return "The restored server is paused %s. %s%s"
+            String access = open ? howToConnect() : howToOpen(end);
+            return "The restored server is paused %s.%s%s"
                     .formatted(
                             end.describe(target),
-                            open ? howToConnect() : howToOpen(end),
+                            order.isTest() ? "" : " " + access,
                             advice.stream()
                                     .map("\nWarning: "::concat)
                                     .collect(Collectors.joining()));
