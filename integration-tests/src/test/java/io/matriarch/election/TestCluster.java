@@ -1,9 +1,5 @@
 package io.matriarch.election;
 
-import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -28,7 +26,9 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
@@ -354,7 +354,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
         }
     }
 
-    public void keepLogsIfFailed(ExtensionContext context)
+    private void keepLogsIfFailed(ExtensionContext context)
             throws IOException, InterruptedException {
         if (lab != null && context.getExecutionException().isPresent()) {
             String name =

@@ -1,11 +1,11 @@
 package io.matriarch.endtoend;
 
-import java.util.function.UnaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Assumptions;
@@ -202,7 +202,9 @@ class MigratedServiceTest {
         run(SECOND_CLUSTER);
         patiently().untilAsserted(() -> run("curl -fsS 192.168.1.11:8009/primary"));
         run(CLONE);
-        assertThat(run("pg_lsclusters")).containsPattern("15 +second ").containsPattern("15 +copy ");
+        assertThat(run("pg_lsclusters"))
+                .containsPattern("15 +second ")
+                .containsPattern("15 +copy ");
         assertThat(run("ls /var/lib/postgresql/15/copy")).contains("backup_label");
         assertThat(run("! " + CLONE)).contains("because it is not empty");
         run("systemctl stop patroni@15-second");

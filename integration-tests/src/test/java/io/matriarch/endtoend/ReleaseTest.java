@@ -161,7 +161,7 @@ class ReleaseTest {
     void theChecksumsCoverEveryFile() throws Exception {
         assertThat(shell("cd \"$1\"; sha256sum --check SHA256SUMS", release.directory()))
                 .contains(".tar.gz: OK", ".deb: OK", ".rpm: OK", ".cdx.json: OK")
-.contains("_all.deb: OK", ".noarch.rpm: OK");
+                .contains("_all.deb: OK", ".noarch.rpm: OK");
     }
 
     @Test

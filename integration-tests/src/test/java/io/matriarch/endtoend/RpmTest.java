@@ -176,7 +176,8 @@ class RpmTest {
                 .contains("ExecStart=/usr/bin/patroni /etc/patroni/patroni.yml");
 
         succeeded(rpm("--erase", "matriarch-patroni"));
-        assertThat(inside("find /usr /etc -name '*patroni*' ! -path '/usr/lib/matriarch/*'")).isEmpty();
+        assertThat(inside("find /usr /etc -name '*patroni*' ! -path '/usr/lib/matriarch/*'"))
+                .isEmpty();
     }
 
     private void upgrade(Release release, String daemon) throws Exception {

@@ -19,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +36,8 @@ class BusyPrimaryTest {
     private static final int CPU_SECONDS = Integer.getInteger("health.cpu.seconds", SECONDS);
     private static final int BUSY_LOOPS_PER_CORE = 4;
 
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(BusyPrimaryTest::start);
+    @RegisterExtension
+    static final HealthCluster CLUSTER = new HealthCluster(BusyPrimaryTest::start);
 
     private final TestCluster members = CLUSTER.members();
     private Node primary;

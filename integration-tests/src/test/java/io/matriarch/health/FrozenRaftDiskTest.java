@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,7 +21,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FrozenRaftDiskTest {
     private static final Pattern RAFT_LEADER = Pattern.compile("(\\S+) +\\| yes +\\| leader ");
 
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(FrozenRaftDiskTest::start);
+    @RegisterExtension
+    static final HealthCluster CLUSTER = new HealthCluster(FrozenRaftDiskTest::start);
 
     private final TestCluster members = CLUSTER.members();
 

@@ -1,6 +1,5 @@
 package io.matriarch.health;
 
-import org.junit.jupiter.api.extension.BeforeEachCallback;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A cluster in which PostgreSQL is made to hang, shared by the tests of one class. */
-public final class HealthCluster implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+public final class HealthCluster
+        implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
     static final Duration LOOP_WAIT = Duration.ofSeconds(2);
 

@@ -2,7 +2,6 @@ package io.matriarch.health;
 
 import io.matriarch.election.Node;
 import io.matriarch.lab.LabPlan.Store;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -10,7 +9,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class HungPrimaryOnEtcdTest extends HungPrimaryCases {
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(HungPrimaryOnEtcdTest::start);
+    @RegisterExtension
+    static final HealthCluster CLUSTER = new HealthCluster(HungPrimaryOnEtcdTest::start);
 
     private static void start() throws Exception {
         CLUSTER.startOnDisks(HealthCluster.plan(Store.ETCD3, "failover"));

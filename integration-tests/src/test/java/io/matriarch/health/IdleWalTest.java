@@ -23,11 +23,11 @@ class IdleWalTest {
 
     private static void start() throws Exception {
         CLUSTER.members()
-                        .start(
-                                Plans.replace(
-                                        HealthCluster.plan(Store.ETCD3, "off"),
-                                        "max_connections:",
-                                        "autovacuum: 'off'\n        max_connections:"));
+                .start(
+                        Plans.replace(
+                                HealthCluster.plan(Store.ETCD3, "off"),
+                                "max_connections:",
+                                "autovacuum: 'off'\n        max_connections:"));
     }
 
     @Test

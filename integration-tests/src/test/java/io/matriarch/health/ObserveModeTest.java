@@ -9,7 +9,6 @@ import io.matriarch.lab.ToolRun;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,7 +18,8 @@ import org.junit.jupiter.api.function.Executable;
 @Tag("real")
 @Tag("long")
 class ObserveModeTest {
-    @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster(ObserveModeTest::start);
+    @RegisterExtension
+    static final HealthCluster CLUSTER = new HealthCluster(ObserveModeTest::start);
 
     private final TestCluster members = CLUSTER.members();
 

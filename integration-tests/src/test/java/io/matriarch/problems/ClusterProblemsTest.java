@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class ClusterProblemsTest {
-    @RegisterExtension static final TestCluster SHARED = TestCluster.shared(ClusterProblemsTest::start);
+    @RegisterExtension
+    static final TestCluster SHARED = TestCluster.shared(ClusterProblemsTest::start);
 
     private final TestCluster cluster = SHARED;
     private final Operator operator = new Operator(cluster);

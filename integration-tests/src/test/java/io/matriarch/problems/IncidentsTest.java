@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,8 +51,7 @@ class IncidentsTest {
                         "max_slot_wal_keep_size: 32MB");
         LabPlan plan =
                 Plans.replace(LabPlan.three().timed(30, 2, 10), "encoding: UTF8", "auth: md5");
-        Node first =
-                SHARED.start(Plans.replace(plan, "wal_keep_size: 128MB", parameters));
+        Node first = SHARED.start(Plans.replace(plan, "wal_keep_size: 128MB", parameters));
         first.execute(
                 "create role shop login password 'shop'; create table orders (id int); grant all on orders to shop");
     }

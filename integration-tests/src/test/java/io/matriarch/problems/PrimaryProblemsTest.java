@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class PrimaryProblemsTest {
-    @RegisterExtension static final TestCluster SHARED = TestCluster.shared(PrimaryProblemsTest::start);
+    @RegisterExtension
+    static final TestCluster SHARED = TestCluster.shared(PrimaryProblemsTest::start);
 
     private final TestCluster cluster = SHARED;
     private final Operator operator = new Operator(cluster);

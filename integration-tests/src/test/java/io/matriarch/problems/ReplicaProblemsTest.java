@@ -9,7 +9,6 @@ import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.Signals;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class ReplicaProblemsTest {
-    @RegisterExtension static final TestCluster SHARED = TestCluster.shared(ReplicaProblemsTest::start);
+    @RegisterExtension
+    static final TestCluster SHARED = TestCluster.shared(ReplicaProblemsTest::start);
 
     private final TestCluster cluster = SHARED;
     private final Operator operator = new Operator(cluster);

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The three tasks of the backups page, on the cluster of {@link ClusterHistory}. The suite selects the tools from dev/backup-tools. */
+/**
+ * The three tasks of the backups page, on the cluster of {@link ClusterHistory}. The suite selects
+ * the tools from dev/backup-tools.
+ */
 @Tag("long")
 class RestoreWithHistoryTest {
     private static final String ORDERS = "select count(*) from orders";

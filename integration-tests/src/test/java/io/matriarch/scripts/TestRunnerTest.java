@@ -277,7 +277,8 @@ class TestRunnerTest {
     }
 
     @Test
-    void thePackagesAreBuiltOnceForEachStateOfTheirSources(@TempDir Path temporary) throws Exception {
+    void thePackagesAreBuiltOnceForEachStateOfTheirSources(@TempDir Path temporary)
+            throws Exception {
         tree.write("dev/tests/long-suites.ini", SUITES.replace("postgres", "integration-tests"));
         tree.script(
                 "dev/package",

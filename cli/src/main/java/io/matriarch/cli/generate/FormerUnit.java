@@ -28,7 +28,9 @@ public final class FormerUnit {
     private static final Pattern UNIT_NAME = Pattern.compile("%[fiIjJnNpP]");
 
     private record Setting(String section, String key, String value) {
-        /** A setting about the new unit, such as the manual's guard, would keep it from starting. */
+        /**
+         * A setting about the new unit, such as the manual's guard, would keep it from starting.
+         */
         boolean isKept() {
             return !REPLACED.matcher(key).matches() && !value.endsWith("/matriarch.service");
         }
