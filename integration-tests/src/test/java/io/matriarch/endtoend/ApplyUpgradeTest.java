@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that an earlier release has generated is upgraded with {@code apply}, under writes. */
-@Tag("long")
 class ApplyUpgradeTest {
     private static final List<String> NODES = List.of("node1", "node2", "node3");
     private static final String UPGRADE = "dpkg -i matriarch_*.deb";
@@ -30,6 +29,7 @@ class ApplyUpgradeTest {
     @TempDir private Path directory;
 
     @Test
+    @Tag("long")
     void keepsPostgresRunningWithItsSettings() throws Exception {
         createRootWith(OldRelease.FOURTH);
         try (SshHosts hosts = new SshHosts(directory, root)) {
@@ -53,6 +53,7 @@ class ApplyUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void keepsPostgresRunningAfterTheFirstReleaseWithApply() throws Exception {
         createRootWith(OldRelease.FIFTH);
         try (SshHosts hosts = new SshHosts(directory, root)) {
