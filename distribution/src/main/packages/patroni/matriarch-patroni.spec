@@ -25,6 +25,9 @@ This optional package replaces the package "patroni". The commands patroni and
 patronictl and the unit patroni.service then run Matriarch, so existing scripts
 and playbooks keep working.
 
+Outside maintenance mode, replacing Patroni stops PostgreSQL. Follow
+/usr/lib/matriarch/docs/migrating.md.
+
 %install
 cp -a '%{tree}/.' '%{buildroot}'
 

@@ -93,6 +93,10 @@ public final class Main implements Callable<Integer> {
     static final class Versions implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
+            // Scripts that call the daemon by Patroni's name compare the second word.
+            if ("patroni".equals(System.getProperty("matriarch.name"))) {
+                return new String[] {"patroni " + Product.PEER_VERSION};
+            }
             return new String[] {
                 "matriarch "
                         + Product.version()

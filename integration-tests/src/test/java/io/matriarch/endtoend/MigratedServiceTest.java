@@ -20,7 +20,6 @@ class MigratedServiceTest {
     private static final String HOST = "node1";
     private static final String PSQL = "PGPASSWORD=secret psql -h 192.168.1.11 -U postgres -Atc ";
     private static final String START_TIME = PSQL + "'select pg_postmaster_start_time()'";
-    private static final String STATUS = "curl -fsS 192.168.1.11:8008/patroni";
     private static final String KEEP_NAMES = "Keep Patroni's names";
 
     private static final String PACKAGES =
@@ -33,7 +32,8 @@ class MigratedServiceTest {
     /** The host has no network, so the package must be in the cache for the way back. */
     private static final String PATRONI_PACKAGE =
             """
-            apt-get install -y --no-install-recommends patroni python3-etcd python3-dnspython
+            echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/no-recommends
+            apt-get install -y patroni python3-etcd python3-dnspython
             apt-get install -y --download-only --reinstall patroni
             """;
 
@@ -173,7 +173,8 @@ class MigratedServiceTest {
             String startTime = run(START_TIME);
 
             follow(KEEP_NAMES, UnaryOperator.identity());
-            assertThat(run(STATUS)).contains("\"matriarch\"");
+            assertThat(run("patroni --version; patronictl version"))
+                    .matches("patroni 4[.0-9]+\npatronictl version 4[.0-9]+");
             assertThat(run("patronictl -c /etc/patroni/config.yml list")).contains("Leader");
             assertThat(run("! apt-get install -y patroni")).contains("cannot remove the package");
 
@@ -187,8 +188,11 @@ class MigratedServiceTest {
             usesDebiansUnitsAndScripts();
 
             startTime = run(START_TIME);
-            follow(KEEP_NAMES, text -> text.replaceAll("\\./optional/\\S+", "patroni"));
-            assertThat(run(STATUS)).doesNotContain("\"matriarch\"");
+            follow(
+                    KEEP_NAMES,
+                    text ->
+                            text.replaceAll("\\./optional/\\S+", "patroni")
+                                    .replace("grep -o", "grep -v"));
             assertThat(awaitWrite()).isEqualTo("4");
             assertThat(run(START_TIME)).isEqualTo(startTime);
         }
@@ -207,6 +211,9 @@ class MigratedServiceTest {
                 .containsPattern("15 +copy ");
         assertThat(run("ls /var/lib/postgresql/15/copy")).contains("backup_label");
         assertThat(run("! " + CLONE)).contains("because it is not empty");
+        String startMode = "/etc/postgresql/15/copy/start.conf";
+        run("rm -r /var/lib/postgresql/15/copy; echo auto >" + startMode + "; " + CLONE);
+        assertThat(run("cat " + startMode)).isEqualTo("manual");
         run("systemctl stop patroni@15-second");
     }
 
