@@ -275,6 +275,16 @@ record StepRunner(
         return toAnyMember("PATCH", "/config", Map.of(RemovedMembers.KEY, entries), view);
     }
 
+    /** A daemon that has left Raft cannot delete its member key, and would be listed as down. */
+    Optional<String> retiredMemberKey(ClusterView view) {
+        return facts.leaving().stream()
+                .map(host -> host.identity().name())
+                .filter(view.members()::containsKey)
+                .filter(name -> facts.nodes().stream().noneMatch(node -> node.name().equals(name)))
+                .findFirst()
+                .map("the member key of %s has not expired yet"::formatted);
+    }
+
     private void pause(boolean on) throws InterruptedException {
         await(
                 view ->
