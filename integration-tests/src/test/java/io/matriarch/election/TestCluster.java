@@ -69,7 +69,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
     }
 
     /** Closes the resource, such as a disk, after the cluster has stopped. */
-    public <T extends AutoCloseable> T own(T resource) {
+    public <T extends AutoCloseable> T closeAfterStop(T resource) {
         resources.push(resource);
         return resource;
     }

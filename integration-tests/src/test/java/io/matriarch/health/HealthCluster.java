@@ -82,8 +82,8 @@ public final class HealthCluster
     private void prepareDisks(LabPlan plan) throws Exception {
         cluster.prepare(plan);
         for (Node node : cluster.nodes()) {
-            dataDisks.put(node.name(), cluster.own(FrozenDisk.mount(DISK_MEGABYTES)));
-            walDisks.put(node.name(), cluster.own(FrozenDisk.mount(DISK_MEGABYTES)));
+            dataDisks.put(node.name(), cluster.closeAfterStop(FrozenDisk.mount(DISK_MEGABYTES)));
+            walDisks.put(node.name(), cluster.closeAfterStop(FrozenDisk.mount(DISK_MEGABYTES)));
             Path data = dataDisk(node).folder("postgresql").resolve("data");
             Path wal = walDisk(node).folder("postgresql").resolve("wal");
             edit(node, "data_dir: " + node.dataDirectory(), "data_dir: " + data);

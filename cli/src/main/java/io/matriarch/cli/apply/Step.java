@@ -152,7 +152,7 @@ interface Step {
         @Override
         public void run(StepRunner runner) throws InterruptedException {
             runner.await(runner::recordRemovals);
-            runner.await(runner::retiredMemberKey);
+            runner.await(runner::unexpiredMemberKey);
         }
     }
 

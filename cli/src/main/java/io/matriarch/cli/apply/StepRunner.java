@@ -276,7 +276,7 @@ record StepRunner(
     }
 
     /** A daemon that has left Raft cannot delete its member key, and would be listed as down. */
-    Optional<String> retiredMemberKey(ClusterView view) {
+    Optional<String> unexpiredMemberKey(ClusterView view) {
         return facts.leaving().stream()
                 .map(host -> host.identity().name())
                 .filter(view.members()::containsKey)
