@@ -49,7 +49,7 @@ final class MembershipPlanner {
             plan.warn(
                     "the members change, so update what lists them: connection strings, load balancers, monitoring and a backup tool of your own");
         }
-        facts.lostVoters().forEach(address -> plan.add(new Step.RemoveVoter(address)));
+        facts.lostVoters().forEach(address -> plan.add(new MembershipSteps.RemoveVoter(address)));
         for (Identity node : leaving.stream().filter(it -> !facts.cluster().isUp(it)).toList()) {
             if (node.leads(view)) {
                 plan.warn(
@@ -86,7 +86,7 @@ final class MembershipPlanner {
                                                         members.contains(name)
                                                                 == removed.covers(
                                                                         name, term.idOf(name))))
-                .ifPresent(term -> plan.add(new Step.RecordRemovals()));
+                .ifPresent(term -> plan.add(new MembershipSteps.RecordRemovals()));
     }
 
     private void refuseWhatCannotBeStopped() {
@@ -144,14 +144,14 @@ final class MembershipPlanner {
                     "the leader %s leaves, so it gets no new passwords; switch over first",
                     leader.name());
         }
-        plan.add(new Step.SwitchOver(leader));
+        plan.add(new MembershipSteps.SwitchOver(leader));
         plan.addFor(Step.Wait::new, joined, any -> true);
     }
 
     /** A host with two addresses appears twice, and so does a copy of a virtual machine. */
     private void leave(Identity node) {
         if (isVoter(node)) {
-            plan.add(new Step.RemoveVoter(node.raft()));
+            plan.add(new MembershipSteps.RemoveVoter(node.raft()));
         }
         facts.leaving().stream()
                 .filter(host -> host.identity().equals(node))
@@ -161,9 +161,9 @@ final class MembershipPlanner {
                             facts.sections().forEach(it -> it.beforeRetiring(host, plan));
                             // The removal of a voter has the same check.
                             if (plan.steps.size() > first && !isVoter(node)) {
-                                plan.steps.add(first, new Step.CheckNotLeader(node));
+                                plan.steps.add(first, new MembershipSteps.CheckNotLeader(node));
                             }
-                            plan.add(new Step.Retire(host));
+                            plan.add(new MembershipSteps.Retire(host));
                         });
         leaving.remove(node);
     }
@@ -186,7 +186,7 @@ final class MembershipPlanner {
 
     private void addVoter(Node node) {
         if (facts.files().cluster().usesRaft()) {
-            plan.add(new Step.AddVoter(node.identity().raft()));
+            plan.add(new MembershipSteps.AddVoter(node.identity().raft()));
         }
     }
 

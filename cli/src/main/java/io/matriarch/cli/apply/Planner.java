@@ -193,7 +193,7 @@ final class Planner {
             awaitAll();
             plan.addFor(Step.CheckLogins::new, nodes, node -> !node.spec().witness());
         }
-        if (operatorsPause && plan.has(Step.Start.class, Step.Retire.class)) {
+        if (operatorsPause && plan.has(Step.Start.class, MembershipSteps.Retire.class)) {
             plan.refuse(
                     "maintenance mode is on, so the daemons do not start or stop PostgreSQL; run \"matriarchctl resume\" first");
         }
@@ -235,7 +235,7 @@ final class Planner {
 
     private void checkProcedure(MaintenanceRun run) {
         String text = "the %s. %s".formatted(run.summary(), run.hint());
-        (plan.has(Step.Retire.class, Step.RestartDaemon.class, Step.SetPasswords.class)
+        (plan.has(MembershipSteps.Retire.class, Step.RestartDaemon.class, Step.SetPasswords.class)
                         ? plan.obstacles
                         : plan.warnings)
                 .add(text);

@@ -2,11 +2,11 @@ package io.matriarch.cli.apply;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One step of a plan. Each step is safe to interrupt, because the next plan is made from new facts.
- * The steps for the members are here; the sections of {@code cluster.yml} have their own.
+ * The steps for files and daemons are here. Membership changes and the sections of {@code
+ * cluster.yml} have their own.
  */
 interface Step {
     /** The line in the plan. It has no secret. */
@@ -78,81 +78,6 @@ interface Step {
         @Override
         public void run(StepRunner runner) throws InterruptedException {
             runner.awaitHealthy(nodes);
-        }
-    }
-
-    record AddVoter(String raftAddress) implements Step {
-        @Override
-        public String title() {
-            return "add the Raft voter " + raftAddress;
-        }
-
-        @Override
-        public void run(StepRunner runner) throws InterruptedException {
-            runner.changeVoters(raft -> raft.add(raftAddress));
-        }
-    }
-
-    record RemoveVoter(String raftAddress) implements Step {
-        @Override
-        public String title() {
-            return "remove the Raft voter " + raftAddress;
-        }
-
-        @Override
-        public void run(StepRunner runner) throws InterruptedException {
-            runner.removeVoter(raftAddress);
-        }
-    }
-
-    record SwitchOver(Identity leader) implements Step {
-        @Override
-        public String title() {
-            return "switch over from %s; writes fail during the switchover"
-                    .formatted(leader.name());
-        }
-
-        @Override
-        public void run(StepRunner runner) throws InterruptedException {
-            runner.switchOver(leader.name());
-        }
-    }
-
-    record CheckNotLeader(Identity node) implements Step {
-        @Override
-        public String title() {
-            return "check that %s is not the leader".formatted(node.name());
-        }
-
-        @Override
-        public void run(StepRunner runner) throws InterruptedException {
-            runner.checkMayLeave(Stream.of(node));
-        }
-    }
-
-    record Retire(HostFacts host) implements Step {
-        @Override
-        public String title() {
-            return "stop and disable the daemon on %s, and delete its key and passwords; its data is kept"
-                    .formatted(host.address());
-        }
-
-        @Override
-        public void run(StepRunner runner) throws InterruptedException {
-            runner.retire(host);
-        }
-    }
-
-    record RecordRemovals() implements Step {
-        @Override
-        public String title() {
-            return "update removed_members in the dynamic configuration";
-        }
-
-        @Override
-        public void run(StepRunner runner) throws InterruptedException {
-            runner.await(runner::recordRemovals);
-            runner.await(runner::unexpiredMemberKey);
         }
     }
 

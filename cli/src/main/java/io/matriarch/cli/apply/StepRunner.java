@@ -25,9 +25,6 @@ import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.RemovedMembers;
-import io.matriarch.engine.model.Term;
-import io.matriarch.engine.plugin.RaftAdministration;
 import io.matriarch.engine.rest.ClusterSettings;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.spi.DcsException;
@@ -35,12 +32,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,7 +72,7 @@ record StepRunner(
      * Fails if an operator has begun a pause or a procedure that the plan does not expect. A
      * restore test yields.
      */
-    private ClusterView checkNoMaintenance() throws InterruptedException {
+    ClusterView checkNoMaintenance() throws InterruptedException {
         ClusterView view = view();
         if (MaintenanceRunCodec.read(view).flatMap(RestoreOrder::testIn).isPresent()) {
             new MaintenanceRunner(surroundings, client.session).cancelRestoreTest();
@@ -114,36 +109,9 @@ record StepRunner(
         call(facts.nodes(), "unmark", PAUSE_MARKER);
     }
 
-    void removeVoter(String address) throws InterruptedException {
-        checkMayLeave(facts.known().stream().filter(node -> node.raft().equals(address)));
-        changeVoters(raft -> raft.remove(address));
-    }
-
-    void checkMayLeave(Stream<Identity> nodes) throws InterruptedException {
-        for (Identity node : nodes.toList()) {
-            if (node.leads(checkNoMaintenance()) && !facts.leaderHasLostItsAddress()) {
-                throw new StepFailure(
-                        node.name() + " has become the leader since the plan was made");
-            }
-        }
-    }
-
     void checkLogins(List<Node> servers) throws InterruptedException {
         List<String> names = servers.stream().map(Node::name).toList();
         await(LOGIN_TIMEOUT, view -> rejectedLogin(view, names));
-    }
-
-    /** Retries, because a daemon opens its Raft port only some time after it has started. */
-    void changeVoters(Consumer<RaftAdministration> change) throws InterruptedException {
-        await(
-                view -> {
-                    try {
-                        change.accept(client.raft());
-                        return Optional.empty();
-                    } catch (RaftAdministration.NotDone e) {
-                        return Optional.of(e.getMessage());
-                    }
-                });
     }
 
     private Optional<String> rejectedLogin(ClusterView view, List<String> servers) {
@@ -235,54 +203,6 @@ record StepRunner(
         AtOnce.ask(facts.nodes(), node -> upload(node, files, "reload", ""));
         awaitReload(facts.nodes());
         directory.update(files);
-    }
-
-    void switchOver(String leader) throws InterruptedException {
-        checkNoMaintenance();
-        Map<String, Object> request = Map.of("leader", leader);
-        // Only the dry run is repeated, because each attempt can interrupt writes.
-        ClusterView ready =
-                await(
-                        view ->
-                                view.isLeader(leader)
-                                        ? toAnyMember("POST", "/explain", request, view)
-                                        : Optional.empty());
-        Optional<String> failure =
-                ready.isLeader(leader)
-                        ? toAnyMember("POST", "/switchover", request, ready)
-                        : Optional.empty();
-        if (failure.isPresent()) {
-            throw new StepFailure("could not switch over: " + failure.get());
-        }
-    }
-
-    void retire(HostFacts host) throws InterruptedException {
-        checkMayLeave(Stream.of(host.identity()));
-        ssh.call(
-                host.address(),
-                "retire",
-                List.of(host.config().listing(), host.config().get("postgresql.pgpass")));
-    }
-
-    Optional<String> recordRemovals(ClusterView view) {
-        Optional<Term> term = view.leaderMember().flatMap(Member::term);
-        if (term.isEmpty()) {
-            return Optional.of("the cluster has no leader");
-        }
-        Set<String> removed = new HashSet<>(term.get().members().keySet());
-        facts.files().cluster().members().forEach(member -> removed.remove(member.name()));
-        List<String> entries = new RemovedMembers(List.of()).with(removed, term.get());
-        return toAnyMember("PATCH", "/config", Map.of(RemovedMembers.KEY, entries), view);
-    }
-
-    /** A daemon that has left Raft cannot delete its member key, and would be listed as down. */
-    Optional<String> unexpiredMemberKey(ClusterView view) {
-        return facts.leaving().stream()
-                .map(host -> host.identity().name())
-                .filter(view.members()::containsKey)
-                .filter(name -> facts.nodes().stream().noneMatch(node -> node.name().equals(name)))
-                .findFirst()
-                .map("the member key of %s has not expired yet"::formatted);
     }
 
     private void pause(boolean on) throws InterruptedException {

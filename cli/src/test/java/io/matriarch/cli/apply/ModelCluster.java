@@ -167,13 +167,13 @@ final class ModelCluster {
             install.nodes().forEach(this::install);
         } else if (step instanceof Step.Start start) {
             start.nodes().forEach(this::start);
-        } else if (step instanceof Step.AddVoter voter) {
+        } else if (step instanceof MembershipSteps.AddVoter voter) {
             voters.add(voter.raftAddress());
-        } else if (step instanceof Step.RemoveVoter voter) {
+        } else if (step instanceof MembershipSteps.RemoveVoter voter) {
             voters.remove(voter.raftAddress());
-        } else if (step instanceof Step.Retire retire) {
+        } else if (step instanceof MembershipSteps.Retire retire) {
             hosts.get(retire.host().address()).keySet().retainAll(Set.of("system_id"));
-        } else if (step instanceof Step.SwitchOver from) {
+        } else if (step instanceof MembershipSteps.SwitchOver from) {
             leader =
                     running().stream()
                             .filter(it -> !it.isWitness())

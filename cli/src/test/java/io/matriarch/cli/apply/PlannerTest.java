@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.generate.Revision;
+import io.matriarch.engine.model.ClusterView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,23 @@ class PlannerTest {
             """)
     void refusesMembers(String nodes, String message) {
         assertThat(plan(nodes).obstacles).anyMatch(it -> it.contains(message));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a1 b2 d4, the member key of c has not expired yet",
+        "a1 b2 c4, ''",
+        "a1 b2 c3, ''"
+    })
+    void waitsForTheKeyOfARemovedMemberButNotOfAMovedOne(String nodes, String obstacle) {
+        Facts facts = cluster.facts(nodes);
+        ClusterView before = facts.cluster().view().orElseThrow();
+        assertThat(MembershipSteps.unexpiredMemberKey(facts, before).orElse(""))
+                .isEqualTo(obstacle);
+
+        Planner.plan(facts, false).steps.forEach(step -> cluster.run(step, facts));
+        ClusterView after = cluster.facts(nodes).cluster().view().orElseThrow();
+        assertThat(MembershipSteps.unexpiredMemberKey(facts, after)).isEmpty();
     }
 
     @Test
