@@ -243,6 +243,29 @@ class ClusterRoleTest {
     }
 
     @Test
+    void anUnfinishedPromotionIsNotReportedAsAStandbyCluster() {
+        become("standby_leader", "running");
+        ctl.key("config", "{\"ttl\":30}");
+        CtlRun.Result result = ctl.run("", "demote-cluster", "--host", "127.0.0.1", "--force");
+        assertThat(result.err()).contains("still being promoted", "split-brain");
+        assertThat(result.code()).isEqualTo(1);
+
+        follow("127.0.0.1");
+        assertThat(ctl.run("", "demote-cluster", "--host", "127.0.0.1", "--force").err())
+                .isEqualTo("Error: Cluster is already in the required state\n");
+        assertThat(ctl.requests).isEmpty();
+    }
+
+    @Test
+    void anUnfinishedDemotionIsNotReportedAsAPrimaryCluster() {
+        follow("127.0.0.1");
+        CtlRun.Result result = ctl.run("", "promote-cluster", "--force");
+        assertThat(result.err()).contains("still being demoted");
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(ctl.requests).isEmpty();
+    }
+
+    @Test
     void whatCannotBeDoneIsSaid() {
         assertThat(ctl.run("", "demote-cluster", "--primary-slot-name", "s").err())
                 .isEqualTo(

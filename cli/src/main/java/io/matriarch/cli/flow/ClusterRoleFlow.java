@@ -79,7 +79,7 @@ public final class ClusterRoleFlow {
                                                         + turn.noun
                                                         + " is not possible"));
         if (leads(leader)) {
-            throw new CtlError("Cluster is already in the required state");
+            throw new CtlError(refusal(picture));
         }
         if (picture.settings().pause()) {
             throw new CtlError(
@@ -114,6 +114,18 @@ public final class ClusterRoleFlow {
                             + " its last commits. If the primary cluster comes back and accepts writes, demote it immediately.");
         }
         return verdict;
+    }
+
+    /** The leader has the requested role, but the configuration may be about to change it. */
+    private String refusal(ClusterPicture picture) {
+        boolean configuredAsStandby = picture.settings().otherSite().isPresent();
+        if (picture.view().config().isEmpty() || configuredAsStandby == (turn == Turn.DEMOTE)) {
+            return "Cluster is already in the required state";
+        }
+        return configuredAsStandby
+                ? "Cluster is still being demoted; repeat this command when it has a standby leader"
+                : "Cluster is still being promoted; repeat this command when it has a primary."
+                        + " Promoting the other cluster now causes split-brain";
     }
 
     private void warnOfLogicalSlots(LogicalSlots slots) {
