@@ -10,6 +10,7 @@ import io.matriarch.engine.config.DnsCache;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -54,7 +55,24 @@ public final class Ctl {
                         new LocalClock(),
                         new ConfiguredSessions(environment, console, ConfiguredSessions.home()),
                         Ctl::nap);
-        System.exit(run(surroundings, arguments));
+        int code = run(surroundings, arguments);
+        if (console.isUnread() && outputIsAFile()) {
+            console.errorLine(
+                    "Error: The command has run, but could not write its output; check for a full disk");
+            code = Math.max(code, ERROR);
+        }
+        System.exit(code);
+    }
+
+    /** The reader of a pipe, such as {@code head}, may exit early. That is not an error. */
+    private static boolean outputIsAFile() {
+        try {
+            new FileOutputStream(FileDescriptor.out).getChannel().position();
+            return true;
+        } catch (IOException e) {
+            // Pipes, sockets and terminals have no position.
+            return false;
+        }
     }
 
     /** The launcher knows for certain; some releases of Java have a console also without one. */
