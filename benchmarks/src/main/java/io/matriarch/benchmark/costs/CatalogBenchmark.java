@@ -1,5 +1,6 @@
 package io.matriarch.benchmark.costs;
 
+import io.matriarch.benchmark.measuring.ShutdownHook;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
@@ -68,7 +69,7 @@ public final class CatalogBenchmark implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         LabPlan plan = LabPlan.three().withMembers(2).timed(120, 10, 30);
         try (Lab lab = Lab.prepare(plan, Path.of(System.getProperty("matriarch.home")))) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> end(lab), "end"));
+            ShutdownHook.register(ending, lab);
             lab.start();
             LabMember primary = lab.member(lab.awaitWhole(TIMEOUT).leader().orElseThrow());
             for (LabMember member : lab.members()) {
@@ -177,15 +178,6 @@ public final class CatalogBenchmark implements Callable<Integer> {
     private void pause(Duration time) throws LabException, InterruptedException {
         if (ending.pause(time)) {
             throw new LabException("interrupted before the benchmark had finished");
-        }
-    }
-
-    private void end(Lab lab) {
-        ending.tell();
-        try {
-            lab.close();
-        } catch (IOException e) {
-            System.err.println("benchmarks/run: could not remove " + lab.directory() + ": " + e);
         }
     }
 }

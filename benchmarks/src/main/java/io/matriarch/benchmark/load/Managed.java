@@ -2,6 +2,7 @@ package io.matriarch.benchmark.load;
 
 import io.matriarch.benchmark.measuring.Environment;
 import io.matriarch.benchmark.measuring.Figures;
+import io.matriarch.benchmark.measuring.ShutdownHook;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
@@ -84,7 +85,7 @@ public final class Managed implements Callable<Integer> {
                                         yaml.replace(
                                                 "  dcs:\n", "  dcs:\n    synchronous_mode: on\n"));
         try (Lab lab = Lab.prepare(plan, Path.of(System.getProperty("matriarch.home")))) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> end(lab), "end"));
+            ShutdownHook.register(ending, lab);
             Environment.describe(System.getProperty("matriarch.commit", "unknown"))
                     .forEach(
                             (name, value) ->
@@ -99,15 +100,6 @@ public final class Managed implements Callable<Integer> {
         } catch (LabException | IOException e) {
             System.err.println("benchmarks/run: " + e.getMessage());
             return 2;
-        }
-    }
-
-    private void end(Lab lab) {
-        ending.tell();
-        try {
-            lab.close();
-        } catch (IOException e) {
-            System.err.println("benchmarks/run: could not remove " + lab.directory() + ": " + e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.benchmark.rest;
 
 import io.matriarch.benchmark.measuring.Environment;
 import io.matriarch.benchmark.measuring.Figures;
+import io.matriarch.benchmark.measuring.ShutdownHook;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
@@ -79,7 +80,7 @@ public final class StatusPageLoad implements Callable<Integer> {
     private double run() throws LabException, IOException, InterruptedException {
         Path home = Path.of(System.getProperty("matriarch.home"));
         try (Lab lab = Lab.prepare(LabPlan.three().timed(30, 10, 10), home)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> end(lab), "end"));
+            ShutdownHook.register(ending, lab);
             lab.start();
             return compare(
                     lab.member(lab.awaitWhole(START).leader().orElseThrow()).publicRestPort());
@@ -124,16 +125,6 @@ public final class StatusPageLoad implements Callable<Integer> {
             return Burst.of(port, "/primary", false, HEALTH_CHECK_CLIENTS, seconds).tailMillis();
         } finally {
             clients.stop();
-        }
-    }
-
-    private void end(Lab lab) {
-        ending.tell();
-        try {
-            lab.close();
-        } catch (IOException e) {
-            System.err.println(
-                    "benchmarks/run: could not remove " + lab.directory() + ": " + e.getMessage());
         }
     }
 }
