@@ -1,11 +1,4 @@
 # Packs the directory tree that dev/package-patroni has prepared. It defines the macros "tree" and "product_version".
-%global __os_install_post %{nil}
-
-# The same input gives the same bytes.
-%global _buildhost localhost
-%global use_source_date_epoch_as_buildtime 1
-%global clamp_mtime_to_source_date_epoch 1
-%global source_date_epoch_from_changelog 0
 
 Name: matriarch-patroni
 Version: %{product_version}

@@ -5,15 +5,8 @@
 #   glibc              the newest glibc version that a program needs
 
 # The files stay exactly as they are in the Debian package.
-%global __os_install_post %{nil}
 %global debug_package %{nil}
 %global _build_id_links none
-
-# The same input gives the same bytes.
-%global _buildhost localhost
-%global use_source_date_epoch_as_buildtime 1
-%global clamp_mtime_to_source_date_epoch 1
-%global source_date_epoch_from_changelog 0
 
 Name: matriarch
 Version: %{product_version}
