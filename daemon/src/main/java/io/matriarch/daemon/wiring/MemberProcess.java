@@ -341,9 +341,7 @@ public final class MemberProcess {
         JournalFile journal =
                 resources.add(
                         new JournalFile(data, local.config().log().directory().map(Path::of)));
-        if (!serverRuns()) {
-            postgres.stoppedSince().ifPresent(time -> UnrecordedStop.addTo(journal, time));
-        }
+        postgres.stoppedSince().ifPresent(time -> UnrecordedStop.addTo(journal, time));
         return journal;
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.postgres.bootstrap;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.postgres.os.LosslessText;
+import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.sql.Dsn;
 import io.matriarch.postgres.sql.Sql;
@@ -60,7 +61,7 @@ public record RunningServer(
     /** Whether the server of this directory runs and listens at this port. */
     public static boolean listens(Path dataDirectory, int port) {
         return PostmasterFile.read(dataDirectory)
-                .filter(file -> file.port() == port && ProcessHandle.of(file.pid()).isPresent())
+                .filter(file -> file.port() == port && ServerProcess.of(file.pid()).isPresent())
                 .isPresent();
     }
 

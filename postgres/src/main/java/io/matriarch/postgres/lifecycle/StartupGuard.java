@@ -69,12 +69,26 @@ public final class StartupGuard implements AutoCloseable {
         return !GuardianProcess.others(directory, Optional.empty()).isEmpty();
     }
 
-    /** Whether the process in postmaster.pid exists. It is not checked to be PostgreSQL. */
+    /**
+     * Whether the process in postmaster.pid runs in this data directory. A zombie or a reused PID
+     * does not count, but a process whose directory cannot be read does.
+     */
     public static boolean hasServer(Path dataDirectory) {
+        Path directory = new DataDirectory(dataDirectory).realPath();
         return PostmasterFile.read(dataDirectory)
                 .filter(file -> !file.singleUser())
-                .flatMap(file -> ProcessHandle.of(file.pid()))
+                .filter(file -> mayRunIn(directory, file.pid()))
+                .flatMap(file -> ServerProcess.of(file.pid()))
                 .isPresent();
+    }
+
+    private static boolean mayRunIn(Path directory, long pid) {
+        try {
+            return ProcFs.directory(pid).map(directory::equals).orElse(true);
+        } catch (ProcFs.Unreadable e) {
+            log.debug("assuming that process {} is the server: {}", pid, e.getMessage());
+            return true;
+        }
     }
 
     /**
