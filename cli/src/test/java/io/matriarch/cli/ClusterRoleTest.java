@@ -266,6 +266,18 @@ class ClusterRoleTest {
     }
 
     @Test
+    void aCancelledPromotionEndsTheWait() {
+        String standby = "{\"standby_cluster\":{\"restore_command\":\"false\"}}";
+        become("standby_leader", "running");
+        ctl.key("config", standby);
+        ctl.naps.add(() -> ctl.key("config", "{\"ttl\":30}"));
+        ctl.naps.add(() -> ctl.key("config", standby));
+        CtlRun.Result result = ctl.run("", "promote-cluster", "--force");
+        assertThat(result.err()).contains("promotion was cancelled");
+        assertThat(result.code()).isEqualTo(1);
+    }
+
+    @Test
     void whatCannotBeDoneIsSaid() {
         assertThat(ctl.run("", "demote-cluster", "--primary-slot-name", "s").err())
                 .isEqualTo(

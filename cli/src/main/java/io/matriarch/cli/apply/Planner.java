@@ -117,7 +117,11 @@ final class Planner {
         if (plan.awaitsRestore) {
             return;
         }
-        plan.warn("no member has data, so this creates a new, empty database");
+        plan.warn(
+                "no member has data, so this %s",
+                facts.isStandbyCluster()
+                        ? "clones the primary cluster"
+                        : "creates a new, empty database");
         awaitAll();
         plan.addFor(Step.CheckLogins::new, nodes, node -> !node.spec().witness());
     }

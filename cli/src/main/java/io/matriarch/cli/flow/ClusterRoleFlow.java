@@ -118,14 +118,18 @@ public final class ClusterRoleFlow {
 
     /** The leader has the requested role, but the configuration may be about to change it. */
     private String refusal(ClusterPicture picture) {
-        boolean configuredAsStandby = picture.settings().otherSite().isPresent();
-        if (picture.view().config().isEmpty() || configuredAsStandby == (turn == Turn.DEMOTE)) {
+        if (!hasOppositeConfiguration(picture)) {
             return "Cluster is already in the required state";
         }
-        return configuredAsStandby
+        return turn == Turn.PROMOTE
                 ? "Cluster is still being demoted; repeat this command when it has a standby leader"
                 : "Cluster is still being promoted; repeat this command when it has a primary."
                         + " Promoting the other cluster now causes split-brain";
+    }
+
+    private boolean hasOppositeConfiguration(ClusterPicture picture) {
+        return picture.view().config().isPresent()
+                && picture.settings().otherSite().isPresent() == (turn == Turn.PROMOTE);
     }
 
     private void warnOfLogicalSlots(LogicalSlots slots) {
@@ -181,7 +185,7 @@ public final class ClusterRoleFlow {
         if (writes) {
             throw new CtlError(
                     "The primary cluster still accepts writes. Demote it first; if you"
-                            + " just did, try again in a few seconds. --force promotes anyway,"
+                            + " just did, or if it has just failed, try again in 10 s. --force promotes anyway,"
                             + " which causes split-brain and loses the commits of one cluster");
         }
         console.errorLine(
@@ -229,8 +233,18 @@ public final class ClusterRoleFlow {
     /** Without a bound: a server may take long to stop, or to fetch what it lacks. */
     private Verdict await(String before) throws InterruptedException {
         String said = "";
+        // The first reads can still show the old configuration.
+        boolean changeSeen = false;
         for (int look = 0; true; look++) {
-            ClusterView view = session.current().view();
+            ClusterPicture picture = session.current();
+            if (changeSeen && hasOppositeConfiguration(picture)) {
+                throw new CtlError(
+                        "Cluster "
+                                + turn.noun
+                                + " was cancelled by another change of standby_cluster; check the roles of both clusters with: matriarchctl list");
+            }
+            changeSeen = !hasOppositeConfiguration(picture);
+            ClusterView view = picture.view();
             Optional<Member> leader = view.leaderMember();
             Optional<String> former =
                     Optional.ofNullable(view.members().get(before)).map(Member::state);
