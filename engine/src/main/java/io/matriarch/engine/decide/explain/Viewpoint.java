@@ -244,7 +244,7 @@ final class Viewpoint {
                 false,
                 isHere(name)
                         ? me.unkept()
-                        : unkept ? List.of("see its log for the name") : List.of(),
+                        : unkept ? List.of("probably watchdog.mode: required") : List.of(),
                 Map.of(),
                 record(name).placement());
     }

@@ -188,11 +188,11 @@ final class AvailabilityChecks {
     private Finding unprotected(String reason) {
         return Finding.of(
                         GUARDIAN_NOT_PROTECTING,
-                        "the guardian would not stop the primary %s if its daemon died"
+                        "the guardian or a required watchdog would not stop the primary %s if its daemon died"
                                 .formatted(name))
                 .withEvidence(reason)
                 .withRemedy(
-                        "repair the guardian on %s; until then, a dead or frozen daemon can cause split-brain"
+                        "repair the guardian on %s, or the watchdog if the error names it; until then, a dead or frozen daemon can cause split-brain"
                                 .formatted(name));
     }
 

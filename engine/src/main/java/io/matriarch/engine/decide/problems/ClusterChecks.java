@@ -147,6 +147,11 @@ final class ClusterChecks {
     }
 
     private Finding down(String name) {
+        String otherwise =
+                stillWrites(name)
+                        ? "if you cannot, stop its PostgreSQL before another member is promoted"
+                        : "if you removed it for good, this warning ends after 30 minutes, or at once with: "
+                                + Commands.markRemoved(s, name);
         return Finding.of(MEMBER_DOWN, name + " has left the cluster")
                 .about(name)
                 .criticalIf(stillWrites(name) && !s.settings().pause())
@@ -154,8 +159,8 @@ final class ClusterChecks {
                         "the DCS has no member key for it"
                                 + (stillWrites(name) ? STILL_WRITES : ""))
                 .withRemedy(
-                        "start the daemon on %s, and check that it can reach the DCS; if you removed it for good, this warning ends after 30 minutes, or at once with: %s"
-                                .formatted(name, Commands.markRemoved(s, name)));
+                        "start the daemon on %s, and check that it can reach the DCS; %s"
+                                .formatted(name, otherwise));
     }
 
     private boolean stillWrites(String name) {

@@ -126,7 +126,8 @@ final class DcsChecks {
                 .withRemedy(
                         diagnosis.causesOfDelay().isEmpty() && !isEveryVoterRunning()
                                 ? down.remedy() + "; if they run but are slow, " + speedUp()
-                                : speedUp() + "; a server that never responds may be down");
+                                : speedUp()
+                                        + "; a server that never responds may be down: see \"DCS outage or loss\" in operating.md in the manual");
     }
 
     private boolean isEveryVoterRunning() {

@@ -88,7 +88,12 @@ public final class Reasons {
                 member
                         + " cannot enforce a setting that protects data: "
                         + String.join(", ", settings),
-                "make the setting work, or turn it off: " + command("edit-config", ""));
+                watchdogRemedy());
+    }
+
+    private String watchdogRemedy() {
+        return "give %s a usable watchdog device, or change the watchdog section of its configuration file%s"
+                .formatted(member, GeneratedCluster.USE_APPLY);
     }
 
     Reason lag(String words, Lsn end, Lsn position) {
@@ -302,7 +307,7 @@ public final class Reasons {
                 member
                         + " cannot enforce a setting that protects data, such as"
                         + " watchdog.mode: required",
-                "find the setting in the log of " + member + ", then make it work or turn it off");
+                watchdogRemedy());
     }
 
     public Reason backoff(FailedPromotion failed) {

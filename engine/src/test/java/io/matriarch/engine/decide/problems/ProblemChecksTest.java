@@ -176,7 +176,7 @@ class ProblemChecksTest {
                                 .leaderServer(ServerState.PRIMARY),
                         "warning member_down, warning maintenance_mode",
                         "its PostgreSQL still accepts writes",
-                        "start the daemon on b"),
+                        "start the daemon on b, and check that it can reach the DCS; if you cannot, stop its PostgreSQL"),
                 new Row(
                         onReplica()
                                 .where(s -> s.silentPeer("b").others("starting").withoutKey("c")),
