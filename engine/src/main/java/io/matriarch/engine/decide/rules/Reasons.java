@@ -92,7 +92,7 @@ public final class Reasons {
     }
 
     private String watchdogRemedy() {
-        return "give %s a usable watchdog device, or change the watchdog section of its configuration file%s"
+        return "give %s a usable watchdog device and a lease that is long enough for safety_margin, or change the watchdog section of its configuration file%s"
                 .formatted(member, GeneratedCluster.USE_APPLY);
     }
 
