@@ -105,6 +105,7 @@ class ClassArchiveTest {
         assertThat(said(version(home, "-Xlog:class+load")))
                 .anyMatch(line -> line.contains(archived + " source: shared"));
 
+        awaitBackgroundJob(home);
         long whole = Files.size(archive);
         assertThat(archive.toFile().setWritable(true)).isTrue();
         try (FileOutputStream half = new FileOutputStream(archive.toFile(), true)) {
@@ -114,7 +115,11 @@ class ClassArchiveTest {
         await("a new archive")
                 .atMost(Duration.ofMinutes(5))
                 .until(() -> made(home), p -> p != null && p.toFile().length() > whole / 2);
-        // The background job holds this lock until it has cleaned up.
+        awaitBackgroundJob(home);
+    }
+
+    /** The job holds this lock until its last archive is done. Meanwhile no other job starts. */
+    private static void awaitBackgroundJob(Path home) throws Exception {
         said(new ProcessBuilder("flock", home.resolve("lib").toString(), "true").start());
     }
 
