@@ -102,10 +102,11 @@ class PromotionDelayTest {
         promoteInTime();
     }
 
+    /** PostgreSQL needs 5 ms for each reader and lock, so 2 s here. Polling alone needs 7 s. */
     @Test
     void readersThatReconnectAndBlockAgain() throws Exception {
         open(LOCK);
-        send("DO $$BEGIN FOR i IN 1..300 LOOP TRUNCATE t; COMMIT; END LOOP; END$$");
+        send("DO $$BEGIN FOR i IN 1..50 LOOP TRUNCATE t; COMMIT; END LOOP; END$$");
         for (int i = 0; i < 8; i++) {
             readAgainAndAgain();
         }
