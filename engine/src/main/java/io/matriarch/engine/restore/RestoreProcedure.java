@@ -74,14 +74,16 @@ public final class RestoreProcedure implements DaemonProcedure {
     }
 
     /**
-     * A primary is not fenced in maintenance mode, so that mode lasts until its daemon responds.
+     * A held primary is not fenced, even after matriarchctl resume. So maintenance mode lasts, and
+     * the standbys stay held, until the leader is known to be released.
      */
     private static Optional<Directive> cancel(RestoreFacts f) {
+        List<String> leaders = f.lastLeaders().filter(f.order().members()::contains).toList();
+        boolean leaderIsBack = leaders.stream().allMatch(f::isReleased);
         if (!f.isReleased(f.me())) {
-            return Optional.of(f.run(RestoreStep.RELEASE));
+            return Optional.of(f.run(RestoreStep.RELEASE))
+                    .filter(any -> leaderIsBack || leaders.contains(f.me()));
         }
-        boolean leaderIsBack =
-                f.lastLeaders().filter(f.order().members()::contains).allMatch(f::isReleased);
         return leaderIsBack && f.cutover().stage() == Cutover.Stage.PAUSED
                 ? Optional.of(f.record(f.cutover().in(Cutover.Stage.PLANNED)).pausing(false))
                 : Optional.empty();

@@ -45,6 +45,12 @@ class RestoreSimulationTest {
         assertThat(violations(0, 25, 6, new RestoreProcedure())).isEmpty();
     }
 
+    /** The operator resumes during a cutover, and then the held primary is partitioned. */
+    @Test
+    void promotesNoStandbyBesideAHeldPrimary() {
+        assertThat(violations(755, 1, 1, new RestoreProcedure())).isEmpty();
+    }
+
     @Test
     @Tag("long")
     void survivesManyRuns() {
