@@ -126,13 +126,40 @@ class InterruptedUpgradeTest {
 
     @Test
     @Tag("long")
+    void endsARollbackAfterTheManualFailoverThatItNames() throws Exception {
+        Node leader = lab.start(LabPlan.Store.ETCD3, 15);
+        lab.ctl("edit-config", "demo", "--force", "-s", "synchronous_mode=quorum").succeed();
+        Path script =
+                lab.script(
+                        "before-stop",
+                        "mkdir $(dirname $0)/held || exit 0; while kill -0 $PPID; do sleep 1; done");
+        lab.configure(Map.of("before_stop", script.toString()));
+        assertThat(loseInScript(leader, beginUpgrade())).contains("--rollback --skip node1");
+
+        assertThat(lab.upgrade("--rollback", "--skip", leader.name()).fail())
+                .contains("no leader was elected", "use matriarchctl failover");
+
+        String received = "select pg_last_wal_receive_lsn() - '0/0'";
+        Node second = cluster.node("node2");
+        Node third = cluster.node("node3");
+        Node ahead =
+                Long.parseLong(second.value(received)) >= Long.parseLong(third.value(received))
+                        ? second
+                        : third;
+        lab.ctl("failover", "demo", "--force", "--candidate", ahead.name()).succeed();
+        assertThat(lab.verify(15, cluster.others(leader))).isSameAs(ahead);
+        awaitEnd(ahead);
+    }
+
+    @Test
+    @Tag("long")
     void finishesIfTheSpareIsLostDuringARollback() throws Exception {
         lab.start(LabPlan.Store.ETCD3, 15);
         holdRollback(0);
         beginUpgrade().succeed();
         Node spare = lab.spare();
 
-        assertThat(loseInRollback(spare, lab.upgrade("--rollback")))
+        assertThat(loseInScript(spare, lab.upgrade("--rollback")))
                 .contains("--finish --skip " + spare.name());
         lab.upgrade("--finish", "--skip", spare.name()).succeed();
         lab.verify(17, cluster.others(spare));
@@ -143,7 +170,7 @@ class InterruptedUpgradeTest {
     void warnsIfAnotherMemberMayHaveAcceptedWritesInAnEarlierRollback() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
         holdRollback(1);
-        loseInRollback(leader, beginUpgrade());
+        loseInScript(leader, beginUpgrade());
 
         assertThat(
                         lab.shell(
@@ -218,8 +245,8 @@ class InterruptedUpgradeTest {
         lab.configure(Map.of("callbacks", Map.of("on_major_upgrade", hook.toString())));
     }
 
-    private String loseInRollback(Node node, UpgradeLab.Command command) throws Exception {
-        cluster.await("the callback", () -> Files.exists(lab.directory().resolve("held")));
+    private String loseInScript(Node node, UpgradeLab.Command command) throws Exception {
+        cluster.await("the script", () -> Files.exists(lab.directory().resolve("held")));
         lab.killNode(node);
         return command.fail();
     }

@@ -191,7 +191,7 @@ public record OrderPlanner(
                                                 .formatted(name)));
         if (source.isEmpty() && view.isUnlocked()) {
             notes.add(
-                    "no member is known to have all commits; the usual rules of a failover choose the primary");
+                    "no member is known to have all commits; if the election chooses none, you will need matriarchctl failover");
         }
         return notes;
     }

@@ -16,6 +16,9 @@ final class RunStatus {
     static final String RUNNING =
             "The daemons run it; repeat the matriarchctl upgrade command to watch it.";
 
+    private static final String FAIL_OVER =
+            "The rollback goes on when there is a leader; see matriarchctl explain. If the last leader is lost, use matriarchctl failover for the standby with the most WAL, which loses any commits that it lacks, or else restore a backup.";
+
     /** A failure or an absence that lasts this long needs the operator. */
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -80,31 +83,32 @@ final class RunStatus {
                     Optional.of("no response from " + String.join(", ", lost)),
                     "The daemons go on when all members respond. " + remedyWithout(f, lost));
         }
+        Optional<String> failure = f.raw().failure().filter(any -> f.raw().hasStalledFor(PATIENCE));
+        if (waitsForElection(f)) {
+            return run.withStatus(
+                    failure.or(() -> Optional.of("no leader was elected")), FAIL_OVER);
+        }
         boolean working =
                 f.raw().members().values().stream()
                         .flatMap(member -> member.running().stream())
                         .map(UpgradeStep::parse)
                         .anyMatch(UNLIMITED::contains);
+        boolean isStalled = !working && f.raw().hasStalledFor(f.order().stallTimeout());
         Optional<String> obstacle =
-                f.raw()
-                        .failure()
-                        .filter(any -> f.raw().hasStalledFor(PATIENCE))
-                        .or(
-                                () ->
-                                        Optional.of(stalled(f))
-                                                .filter(
-                                                        any ->
-                                                                !working
-                                                                        && f.raw()
-                                                                                .hasStalledFor(
-                                                                                        f.order()
-                                                                                                .stallTimeout())));
+                failure.or(() -> Optional.of(stalled(f)).filter(any -> isStalled));
         return run.withStatus(
                 obstacle,
                 obstacle.isEmpty()
                         ? RUNNING
                         : "The daemons keep trying, and go on when the cause is fixed; see matriarchctl explain."
                                 + alternative(f.order()));
+    }
+
+    /** The election does not replace a leader that was lost in maintenance mode in every case. */
+    private static boolean waitsForElection(UpgradeFacts f) {
+        return f.order().rollback().filter(UpgradeOrder.Rollback::resumed).isPresent()
+                && f.raw().view().isUnlocked()
+                && f.raw().hasStalledFor(PATIENCE);
     }
 
     private static String alternative(UpgradeOrder order) {

@@ -2,6 +2,7 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.engine.model.UpgradeState;
@@ -11,7 +12,9 @@ import io.matriarch.engine.procedure.DaemonProcedure;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.upgrade.OrderPlanner;
 import io.matriarch.engine.upgrade.UpgradeTask;
+import io.matriarch.spi.Guard;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,8 +179,8 @@ final class UpgradeSimulation extends ProcedureSimulation {
         if (await(ended, 120)) {
             return true;
         }
-        // A restarted daemon needs a minute to report a lost member again.
-        if (!faults.areOverFor(Duration.ofSeconds(90)) && world.violation().isEmpty()) {
+        // A restarted daemon needs the whole timeout to report a stall again.
+        if (!faults.areOverFor(STALL_TIMEOUT.plusSeconds(30)) && world.violation().isEmpty()) {
             return awaitEnd();
         }
         String hint = stored().map(MaintenanceRun::hint).orElse("");
@@ -187,8 +190,11 @@ final class UpgradeSimulation extends ProcedureSimulation {
             world.violated("U3", "the run has not ended: " + cluster.fleet().describe());
         }
         Matcher named = COMMAND.matcher(hint);
-        if (world.violation().isPresent() || !named.find()) {
+        if (world.violation().isPresent()) {
             return false;
+        }
+        if (!named.find()) {
+            return failOver(hint) && awaitEnd();
         }
         // Otherwise the hint still names a member that has just come back.
         if (hint.indexOf("--skip") == hint.lastIndexOf("--skip")) {
@@ -203,6 +209,33 @@ final class UpgradeSimulation extends ProcedureSimulation {
             world.violated("U3", "a daemon has exited");
         }
         return awaitEnd();
+    }
+
+    /**
+     * U3: while a standby runs on the cluster's data, the hint must lead to a primary.
+     *
+     * @return false if there is no such standby, so that only a backup helps
+     */
+    private boolean failOver(String hint) {
+        Optional<Node> candidate =
+                cluster.nodes().stream()
+                        .filter(node -> node.server().isUp() && node.server().standbySignal())
+                        .filter(node -> node.server().systemId().equals(dcs.read().systemId()))
+                        .max(Comparator.comparingLong(node -> node.server().received()));
+        if (candidate.isEmpty()) {
+            return false;
+        }
+        // A promotion can fail, which ends the request. The operator then repeats it.
+        for (int attempt = 0; attempt < 3 && hint.contains("matriarchctl failover"); attempt++) {
+            world.trace("operator", "manual failover to " + candidate.get().name());
+            dcs.failover(
+                    FailoverRequest.of(Optional.empty(), candidate.map(Node::name)), Guard.any());
+            if (await(() -> cluster.servingPrimary().isPresent() || !faults.areOver(), 120)) {
+                return world.violation().isEmpty();
+            }
+        }
+        world.violated("U3", "the hint does not lead to a primary: " + hint);
+        return false;
     }
 
     /** The spare is stopped until the upgrade is finished. */

@@ -48,6 +48,18 @@ class UpgradeSimulationTest {
         assertThat(violations(0, 25, 4, new UpgradeProcedure())).isEmpty();
     }
 
+    /** In quorum mode, the leader is lost after its shutdown, before a standby has stopped. */
+    @Test
+    void namesTheManualFailoverThatARollbackNeeds() {
+        Quiet.engine();
+        UpgradeSimulation simulation = new UpgradeSimulation(514, new UpgradeProcedure(), 100_000);
+
+        assertThat(simulation.run()).isEqualTo(UpgradeSimulation.Outcome.ROLLED_BACK);
+        assertThat(simulation.world.violation()).isEmpty();
+        assertThat(simulation.world.traceLines())
+                .anyMatch(line -> line.contains("no leader was elected"));
+    }
+
     @Test
     @Tag("long")
     void survivesManyRuns() {
