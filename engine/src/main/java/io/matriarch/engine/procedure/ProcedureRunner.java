@@ -165,6 +165,7 @@ public final class ProcedureRunner {
                 clock.unreachable(),
                 last,
                 clock.stalledFor(),
+                clock.leaderlessFor(),
                 port.serverRuns(),
                 port.position(),
                 scheduler.wall());

@@ -10,19 +10,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Measures how long a run has made no progress, and how long each member has not responded. */
+/**
+ * Measures how long a run has made no progress, the leader key is absent, or a member is silent.
+ */
 final class ProgressClock {
     private final Ticker ticker;
     private final Map<String, Object> positions = new HashMap<>();
     private final Map<String, Long> unreachableSince = new HashMap<>();
     private long progressAt;
+    private long leaderSeenAt;
 
     ProgressClock(Ticker ticker) {
         this.ticker = ticker;
         this.progressAt = ticker.nanos();
+        this.leaderSeenAt = progressAt;
     }
 
     void observe(List<String> members, Map<String, MemberProgress> responses, ClusterView view) {
+        if (!view.isUnlocked()) {
+            leaderSeenAt = ticker.nanos();
+        }
         for (String name : members) {
             MemberProgress progress = responses.get(name);
             if (progress == null) {
@@ -45,6 +52,10 @@ final class ProgressClock {
 
     Duration stalledFor() {
         return Duration.ofNanos(ticker.nanos() - progressAt);
+    }
+
+    Duration leaderlessFor() {
+        return Duration.ofNanos(ticker.nanos() - leaderSeenAt);
     }
 
     Map<String, Duration> unreachable() {

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param unreachable the other members of the run, and how long each has not responded
  * @param last the result of this member's last step
  * @param stalledFor the time since any member has made progress
+ * @param leaderlessFor the time since this member has seen a leader key
  * @param serverRuns whether this member's PostgreSQL is running
  * @param position see {@link ProcedurePort#position}
  * @param wall only for what is recorded
@@ -30,6 +31,7 @@ public record RunFacts(
         Map<String, Duration> unreachable,
         StepResult last,
         Duration stalledFor,
+        Duration leaderlessFor,
         boolean serverRuns,
         Lsn position,
         Instant wall) {

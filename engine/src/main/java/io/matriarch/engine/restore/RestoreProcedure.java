@@ -80,11 +80,13 @@ public final class RestoreProcedure implements DaemonProcedure {
     private static Optional<Directive> cancel(RestoreFacts f) {
         List<String> leaders = f.lastLeaders().filter(f.order().members()::contains).toList();
         boolean leaderIsBack = leaders.stream().allMatch(f::isReleased);
+        // Only a member that has seen the leader's release ends this stage.
+        boolean isPaused = f.cutover().stage() == Cutover.Stage.PAUSED;
         if (!f.isReleased(f.me())) {
             return Optional.of(f.run(RestoreStep.RELEASE))
-                    .filter(any -> leaderIsBack || leaders.contains(f.me()));
+                    .filter(any -> leaderIsBack || !isPaused || leaders.contains(f.me()));
         }
-        return leaderIsBack && f.cutover().stage() == Cutover.Stage.PAUSED
+        return leaderIsBack && isPaused
                 ? Optional.of(f.record(f.cutover().in(Cutover.Stage.PLANNED)).pausing(false))
                 : Optional.empty();
     }

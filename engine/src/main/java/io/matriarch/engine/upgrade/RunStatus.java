@@ -17,7 +17,7 @@ final class RunStatus {
             "The daemons run it; repeat the matriarchctl upgrade command to watch it.";
 
     private static final String FAIL_OVER =
-            "The rollback goes on when there is a leader; see matriarchctl explain. If the last leader is lost, use matriarchctl failover for the standby with the most WAL, which loses any commits that it lacks, or else restore a backup.";
+            "The rollback goes on when there is a leader; see matriarchctl explain. If the last leader is lost, make sure that it is off, and use matriarchctl failover for the standby with the most WAL. Commits that this standby lacks are then lost. If no standby runs, restore a backup.";
 
     /** A failure or an absence that lasts this long needs the operator. */
     static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -107,7 +107,8 @@ final class RunStatus {
     /** The election does not replace a leader that was lost in maintenance mode in every case. */
     private static boolean waitsForElection(UpgradeFacts f) {
         return f.order().rollback().filter(UpgradeOrder.Rollback::resumed).isPresent()
-                && f.raw().view().isUnlocked()
+                && f.raw().unreachable().isEmpty()
+                && f.raw().leaderlessFor().compareTo(PATIENCE) >= 0
                 && f.raw().hasStalledFor(PATIENCE);
     }
 

@@ -63,6 +63,13 @@ class CancelledCutoverTest {
         assertThat(releases("b", order.among(List.of("b", "c")), Map.of("b", held))).isTrue();
     }
 
+    @Test
+    void aStandbyIsReleasedOnceTheDcsShowsThatTheLeaderIs() {
+        RestoreOrder resumed = order.with(order.cutover().in(Cutover.Stage.PLANNED));
+
+        assertThat(releases("b", resumed, Map.of("b", held))).isTrue();
+    }
+
     private boolean releases(String me, RestoreOrder order, Map<String, RestoreState> responses) {
         MaintenanceRun run = order.begin().run().orElseThrow();
         Map<String, MemberProgress> members = new TreeMap<>();
@@ -88,6 +95,7 @@ class CancelledCutoverTest {
                                         members,
                                         Map.of(),
                                         StepResult.DONE,
+                                        Duration.ZERO,
                                         Duration.ZERO,
                                         true,
                                         Lsn.ZERO,

@@ -48,7 +48,14 @@ class RestoreSimulationTest {
     /** The operator resumes during a cutover, and then the held primary is partitioned. */
     @Test
     void promotesNoStandbyBesideAHeldPrimary() {
-        assertThat(violations(755, 1, 1, new RestoreProcedure())).isEmpty();
+        Quiet.engine();
+        RestoreSimulation simulation = new RestoreSimulation(755, new RestoreProcedure(), 100_000);
+        simulation.run();
+
+        assertThat(simulation.world.violation()).isEmpty();
+        assertThat(String.join("\n", simulation.world.traceLines()))
+                .containsSubsequence(
+                        "b  procedure step hold", "fault RESUME", "b  procedure fault PARTITION");
     }
 
     @Test
