@@ -6,6 +6,8 @@ import io.matriarch.election.Node;
 import io.matriarch.election.OldRelease;
 import io.matriarch.election.TestCluster;
 import io.matriarch.lab.LabPlan;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,21 +136,26 @@ class InterruptedUpgradeTest {
                         "before-stop",
                         "mkdir $(dirname $0)/held || exit 0; while kill -0 $PPID; do sleep 1; done");
         lab.configure(Map.of("before_stop", script.toString()));
+        int port = Integer.parseInt(leader.value("show port"));
         assertThat(loseInScript(leader, beginUpgrade())).contains("--rollback --skip node1");
 
-        assertThat(lab.upgrade("--rollback", "--skip", leader.name()).fail())
-                .contains("no leader was elected", "use matriarchctl failover");
+        // A lost host does not refuse connections, which would show that PostgreSQL is stopped.
+        ServerSocket silent = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+        try (silent) {
+            assertThat(lab.upgrade("--rollback", "--skip", leader.name()).fail())
+                    .contains("no leader was elected", "use matriarchctl failover");
 
-        String received = "select pg_last_wal_receive_lsn() - '0/0'";
-        Node second = cluster.node("node2");
-        Node third = cluster.node("node3");
-        Node ahead =
-                Long.parseLong(second.value(received)) >= Long.parseLong(third.value(received))
-                        ? second
-                        : third;
-        lab.ctl("failover", "demo", "--force", "--candidate", ahead.name()).succeed();
-        assertThat(lab.verify(15, cluster.others(leader))).isSameAs(ahead);
-        awaitEnd(ahead);
+            String received = "select pg_last_wal_receive_lsn() - '0/0'";
+            Node second = cluster.node("node2");
+            Node third = cluster.node("node3");
+            Node ahead =
+                    Long.parseLong(second.value(received)) >= Long.parseLong(third.value(received))
+                            ? second
+                            : third;
+            lab.ctl("failover", "demo", "--force", "--candidate", ahead.name()).succeed();
+            assertThat(lab.verify(15, cluster.others(leader))).isSameAs(ahead);
+            awaitEnd(ahead);
+        }
     }
 
     @Test
