@@ -7,8 +7,10 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** One ZooKeeper server beside the members. */
 final class ZooKeeperStore implements LabStore {
@@ -16,6 +18,7 @@ final class ZooKeeperStore implements LabStore {
     private static final Path PACKAGED = Path.of("/usr/share/zookeeper/bin/zkServer.sh");
 
     private static final int ANSWER_MILLIS = 5000;
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final Children children;
     private final Scratch scratch;
@@ -56,6 +59,33 @@ final class ZooKeeperStore implements LabStore {
                                         scratch.file("zoo.cfg").toString()),
                                 scratch.file("zookeeper.log"),
                                 Map.of("ZOO_LOG_DIR", scratch.directory().toString())));
+        try {
+            awaitServing();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new LabException("interrupted while ZooKeeper started", e);
+        }
+    }
+
+    /**
+     * ZooKeeper may neither answer nor close a connection that arrives while it starts
+     * (ZOOKEEPER-5051). Patroni exits if that is its first connection.
+     */
+    private void awaitServing() throws LabException, InterruptedException {
+        long since = System.nanoTime();
+        String state = "it does not serve requests";
+        while (servers.get(0).isAlive() && System.nanoTime() - since < START_TIMEOUT.toNanos()) {
+            try {
+                if (serves()) {
+                    return;
+                }
+            } catch (IOException e) {
+                state = e.toString();
+            }
+            TimeUnit.MILLISECONDS.sleep(200);
+        }
+        throw new LabException(
+                "ZooKeeper did not start: " + state + "\n" + scratch.tail("zookeeper.log", 15));
     }
 
     @Override
