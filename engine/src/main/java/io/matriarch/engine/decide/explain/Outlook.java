@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.explain;
 
 import io.matriarch.engine.decide.lease.LeaseStatus;
+import io.matriarch.engine.decide.rules.CutOff;
 import io.matriarch.engine.decide.rules.Failsafe;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
@@ -143,7 +144,7 @@ final class Outlook {
         if (here.followsOtherSite()) {
             return "No data would be lost, because the primary cluster has all WAL";
         }
-        if (here.settings().synchronousMode() != SynchronousMode.OFF && !cluster.sync().isEmpty()) {
+        if (isSynchronous()) {
             return "No acknowledged commit would be lost";
         }
         return risk.isEmpty()
@@ -179,15 +180,24 @@ final class Outlook {
                 + " writes for at most "
                 + writing(silent).toSeconds()
                 + " s more"
-                + (silent
-                        ? ""
-                        : " ("
-                                + here.settings().retryTimeout().toSeconds()
-                                + " s if no standby is streaming)")
+                + (silent ? "" : earlyStop())
                 + ", then "
                 + (silent ? "becomes" : "become")
                 + " read-only. No member can take over until the DCS is back"
                 + objection.map(why -> ". Failsafe mode does not apply because " + why).orElse("");
+    }
+
+    /** When {@link CutOff} would stop the primary, if that is before the end of its lease. */
+    private String earlyStop() {
+        Duration delay = CutOff.patience(here);
+        return isSynchronous() || delay.compareTo(writing(false)) >= 0
+                ? ""
+                : " (" + delay.toSeconds() + " s if no standby is streaming)";
+    }
+
+    private boolean isSynchronous() {
+        return here.settings().synchronousMode() != SynchronousMode.OFF
+                && !cluster.sync().isEmpty();
     }
 
     private Duration writing(boolean silent) {

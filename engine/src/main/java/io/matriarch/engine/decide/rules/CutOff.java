@@ -32,7 +32,7 @@ public final class CutOff {
     }
 
     /** The end of a short lease comes sooner than one can be sure. */
-    private static Duration patience(Situation s) {
+    public static Duration patience(Situation s) {
         Duration retryTimeout = s.settings().retryTimeout();
         return retryTimeout.compareTo(QUIET) < 0 ? QUIET : retryTimeout;
     }

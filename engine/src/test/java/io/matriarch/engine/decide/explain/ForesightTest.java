@@ -154,6 +154,17 @@ class ForesightTest {
     }
 
     @Test
+    void theEarlyStopInADcsOutageIsNamedAsTheRuleAppliesIt() {
+        Situations shortTimeout = leading().configured("short_ttl", 10);
+        Situations synchronous =
+                leading().configured("synchronous_mode", true).published("a", 0, "b");
+
+        assertThat(explain(shortTimeout).ifStoreIsSilent())
+                .contains("s more (3 s if no standby is streaming), then");
+        assertThat(explain(synchronous).ifStoreIsSilent()).contains("23 s more, then");
+    }
+
+    @Test
     void theLossOfTheLeaderIsForeseen() {
         Explanation told = explain(leading().peer("c", false, END - 500, Map.of()));
 
