@@ -42,8 +42,8 @@ public final class MachineCheck {
             machine.listen("restapi.listen", 8008, machine::isOwnDaemon);
             machine.listen("postgresql.listen", 5432, machine::isOwnServer);
         }
-        machine.connectAddress("restapi.connect_address", 8008);
-        machine.connectAddress("postgresql.connect_address", 5432);
+        machine.connectAddress("restapi", 8008);
+        machine.connectAddress("postgresql", 5432);
         machine.problems.addAll(new Certificates(check).problems());
         machine.problems.addAll(new StoreAddresses(check).problems());
         machine.problems.addAll(new Programs(check).problems());
@@ -97,7 +97,9 @@ public final class MachineCheck {
         }
     }
 
-    private void connectAddress(String path, int defaultPort) {
+    private void connectAddress(String section, int defaultPort) {
+        String path = section + ".connect_address";
+        String listen = section + ".listen";
         Optional<HostPort> address = check.address(path, defaultPort);
         String host = address.map(HostPort::host).orElse("");
         if (address.filter(HostPort::isEveryAddress).isPresent()) {
@@ -105,12 +107,20 @@ public final class MachineCheck {
                     path,
                     "must not contain \"0.0.0.0\", \"*\", \"::\": other members cannot connect to it");
         } else if (LOOPBACK.contains(host)) {
-            problems.add(
-                    check.problem(
-                            Grade.WARNING,
-                            path,
-                            "is a loopback address: members on other hosts cannot connect to it"));
+            warn(path, "is a loopback address: members on other hosts cannot connect to it");
+        } else if (address.isPresent()
+                && check.address(listen, defaultPort)
+                        .filter(it -> LOOPBACK.containsAll(it.hosts()))
+                        .isPresent()) {
+            warn(
+                    listen,
+                    "has only loopback addresses: add %s, or other members cannot connect to connect_address"
+                            .formatted(host));
         }
+    }
+
+    private void warn(String path, String why) {
+        problems.add(check.problem(Grade.WARNING, path, why));
     }
 
     private void wrong(String path, String why) {

@@ -80,6 +80,21 @@ class MachineCheckTest {
     }
 
     @Test
+    void aServerThatListensOnlyOnLoopbackIsAWarningIfItPublishesAnotherAddress()
+            throws IOException {
+        try (ServerSocket store = busy()) {
+            String dcs = "127.0.0.1:" + store.getLocalPort();
+            ConfigCheck check = check(free(), free(), dcs, "connect_address: 192.0.2.1:5432");
+            assertThat(MachineCheck.problems(check, false))
+                    .singleElement()
+                    .matches(problem -> problem.grade() == Grade.WARNING)
+                    .extracting(Problem::text)
+                    .asString()
+                    .contains("postgresql.listen", "has only loopback addresses", "add 192.0.2.1");
+        }
+    }
+
+    @Test
     void takenPortsAreNamedUnlessTheyAreToBeIgnored() throws IOException {
         try (ServerSocket store = busy();
                 ServerSocket other = busy()) {
