@@ -111,6 +111,7 @@ public final class ReplicaCreator {
                 if (!reasons.isEmpty()) {
                     log.error("{}; trying {} next", reasons.get(reasons.size() - 1), method);
                 }
+                log.info("creating the replica with the method {}", method);
                 Optional<String> failure = attempt(method, source, target);
                 if (cancellation.cancelled()) {
                     break;
