@@ -9,6 +9,7 @@ import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.restore.RestoreTestRunner;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,8 +178,22 @@ final class BackupSteps {
                     : "take a backup, unless there is a current one";
         }
 
+        /**
+         * Until the first checkpoint after a promotion, pg_control has the old timeline, and
+         * pgBackRest fails with its error 58.
+         */
+        static Optional<String> obstacle(ClusterView view) {
+            Optional<Member> primary = view.leaderMember().filter(Member::isPrimary);
+            if (primary.isEmpty()) {
+                return Optional.of("the cluster has no primary");
+            }
+            return primary.filter(it -> !it.checkpointAfterPromote())
+                    .map(it -> it.name() + " has not finished the checkpoint after its promotion");
+        }
+
         @Override
         public void run(StepRunner runner) throws InterruptedException {
+            runner.await(TakeBackup::obstacle);
             RepositoryListing listing = take(runner, "take");
             if (outdated.isPresent() && outdated.equals(listing.newest())) {
                 listing = take(runner, "take_now");

@@ -1,0 +1,25 @@
+package io.matriarch.cli.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.api.SnapshotDocument;
+import io.matriarch.engine.codec.ClusterCodec;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class BackupStepsTest {
+    private static Optional<String> obstacle(String leaderKey) {
+        return BackupSteps.TakeBackup.obstacle(
+                ClusterCodec.view(
+                        SnapshotDocument.snapshot(Map.of("leader", "a", "members/a", leaderKey))));
+    }
+
+    @Test
+    void aBackupWaitsForTheFirstCheckpointOfANewPrimary() {
+        assertThat(obstacle("{\"role\":\"replica\"}")).contains("the cluster has no primary");
+        assertThat(obstacle("{\"role\":\"primary\",\"checkpoint_after_promote\":false}"))
+                .contains("a has not finished the checkpoint after its promotion");
+        assertThat(obstacle("{\"role\":\"primary\"}")).isEmpty();
+    }
+}
