@@ -190,7 +190,11 @@ final class Outlook {
     /** When {@link CutOff} would stop the primary, if that is before the end of its lease. */
     private String earlyStop() {
         Duration delay = CutOff.patience(here);
-        return isSynchronous() || delay.compareTo(writing(false)) >= 0
+        boolean commitsWait =
+                isSynchronous()
+                        && (here.settings().synchronous().strict()
+                                || !cluster.sync().voters().isEmpty());
+        return commitsWait || delay.compareTo(writing(false)) >= 0
                 ? ""
                 : " (" + delay.toSeconds() + " s if no standby is streaming)";
     }

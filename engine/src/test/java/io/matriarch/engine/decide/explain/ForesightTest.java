@@ -162,6 +162,8 @@ class ForesightTest {
         assertThat(explain(shortTimeout).ifStoreIsSilent())
                 .contains("s more (3 s if no standby is streaming), then");
         assertThat(explain(synchronous).ifStoreIsSilent()).contains("23 s more, then");
+        assertThat(explain(synchronous.published("a", 0)).ifStoreIsSilent())
+                .contains("(10 s if no standby is streaming)");
     }
 
     @Test
