@@ -114,7 +114,7 @@ public final class MachineCheck {
                         .isPresent()) {
             warn(
                     listen,
-                    "has only loopback addresses: add %s, or other members cannot connect to connect_address"
+                    "has only loopback addresses, so other members cannot connect to %s; add that address"
                             .formatted(host));
         }
     }

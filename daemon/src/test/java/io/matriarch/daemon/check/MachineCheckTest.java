@@ -90,7 +90,7 @@ class MachineCheckTest {
                     .matches(problem -> problem.grade() == Grade.WARNING)
                     .extracting(Problem::text)
                     .asString()
-                    .contains("postgresql.listen", "has only loopback addresses", "add 192.0.2.1");
+                    .contains("postgresql.listen", "has only loopback addresses", "192.0.2.1");
         }
     }
 
