@@ -182,7 +182,7 @@ final class BackupSteps {
          * Until the first checkpoint after a promotion, pg_control has the old timeline, and
          * pgBackRest fails with its error 58.
          */
-        static Optional<String> obstacle(ClusterView view) {
+        static Optional<String> reasonToWait(ClusterView view) {
             Optional<Member> primary = view.leaderMember().filter(Member::isPrimary);
             if (primary.isEmpty()) {
                 return Optional.of("the cluster has no primary");
@@ -193,7 +193,7 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
-            runner.await(TakeBackup::obstacle);
+            runner.await(TakeBackup::reasonToWait);
             RepositoryListing listing = take(runner, "take");
             if (outdated.isPresent() && outdated.equals(listing.newest())) {
                 listing = take(runner, "take_now");

@@ -9,17 +9,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class BackupStepsTest {
-    private static Optional<String> obstacle(String leaderKey) {
-        return BackupSteps.TakeBackup.obstacle(
+    private static Optional<String> reasonToWait(String memberKey) {
+        return BackupSteps.TakeBackup.reasonToWait(
                 ClusterCodec.view(
-                        SnapshotDocument.snapshot(Map.of("leader", "a", "members/a", leaderKey))));
+                        SnapshotDocument.snapshot(Map.of("leader", "a", "members/a", memberKey))));
     }
 
     @Test
     void aBackupWaitsForTheFirstCheckpointOfANewPrimary() {
-        assertThat(obstacle("{\"role\":\"replica\"}")).contains("the cluster has no primary");
-        assertThat(obstacle("{\"role\":\"primary\",\"checkpoint_after_promote\":false}"))
+        assertThat(reasonToWait("{\"role\":\"replica\"}")).contains("the cluster has no primary");
+        assertThat(reasonToWait("{\"role\":\"primary\",\"checkpoint_after_promote\":false}"))
                 .contains("a has not finished the checkpoint after its promotion");
-        assertThat(obstacle("{\"role\":\"primary\"}")).isEmpty();
+        assertThat(reasonToWait("{\"role\":\"primary\"}")).isEmpty();
     }
 }
