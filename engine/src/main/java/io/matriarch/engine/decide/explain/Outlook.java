@@ -180,7 +180,7 @@ final class Outlook {
                 + " writes for at most "
                 + writing(silent).toSeconds()
                 + " s more"
-                + (silent ? "" : earlyStop())
+                + (silent ? "" : earlyStopText())
                 + ", then "
                 + (silent ? "becomes" : "become")
                 + " read-only. No member can take over until the DCS is back"
@@ -188,8 +188,8 @@ final class Outlook {
     }
 
     /** When {@link CutOff} would stop the primary, if that is before the end of its lease. */
-    private String earlyStop() {
-        Duration delay = CutOff.patience(here);
+    private String earlyStopText() {
+        Duration delay = CutOff.stopDelay(here);
         boolean commitsWait =
                 isSynchronous()
                         && (here.settings().synchronous().strict()

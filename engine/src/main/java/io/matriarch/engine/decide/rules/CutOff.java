@@ -22,8 +22,8 @@ public final class CutOff {
         return since.isPresent()
                 && !commitsWait(s)
                 && (s.othersMayLead() || knowsOthersOnlyByAsking(s))
-                && s.now() - since.getAsLong() >= patience(s).toNanos()
-                && s.now() - s.silentSince().getAsLong() >= patience(s).dividedBy(2).toNanos();
+                && s.now() - since.getAsLong() >= stopDelay(s).toNanos()
+                && s.now() - s.silentSince().getAsLong() >= stopDelay(s).dividedBy(2).toNanos();
     }
 
     /** A daemon that began while the store was silent has seen no member's record. */
@@ -32,7 +32,7 @@ public final class CutOff {
     }
 
     /** The end of a short lease comes sooner than one can be sure. */
-    public static Duration patience(Situation s) {
+    public static Duration stopDelay(Situation s) {
         Duration retryTimeout = s.settings().retryTimeout();
         return retryTimeout.compareTo(QUIET) < 0 ? QUIET : retryTimeout;
     }
