@@ -119,6 +119,7 @@ class BackupRepositoriesTest {
         hosts.sql(hosts.primary(), "create table orders as select generate_series(1, 1000) id");
 
         loseThePrimaryDuringABackup();
+        failOverWhileTheRepositoryHangs();
         surviveAnOutageOfTheRepository();
         repairTimersAndFiles();
 
@@ -164,6 +165,17 @@ class BackupRepositoriesTest {
         hosts.edit(text -> text.replace("192.168.1.1" + primary.substring(4), SshHosts.address(4)));
         apply("");
         assertThat(backups(ADMIN)).filteredOn(it -> it.contains("full backup")).hasSize(1);
+        awaitExplain(text -> text.contains("has no problems"));
+    }
+
+    private void failOverWhileTheRepositoryHangs() throws Exception {
+        String former = hosts.primary();
+        hosts.admin("systemctl kill --signal=STOP matriarch-demo-pgbackrest");
+        hosts.on(former, "systemctl stop matriarch");
+        hosts.sql(hosts.primary(), "update orders set id = id");
+        hosts.on(former, "systemctl start matriarch");
+        awaitExplain(text -> text.contains("archiver_failing"));
+        hosts.admin("systemctl kill --signal=CONT matriarch-demo-pgbackrest");
         awaitExplain(text -> text.contains("has no problems"));
     }
 

@@ -89,7 +89,7 @@ record Actions(
             return server.restart(it.timeout(), cancellation);
         } else if (action instanceof PostgresAction.Promote it) {
             memberFiles.walFetch().discardDownload();
-            return promoter.promote(it.highestTimeline(), progress, cancellation);
+            return promoter.promote(it, progress, cancellation);
         } else if (action instanceof PostgresAction.Follow it) {
             return follower.follow(it.upstream(), cancellation);
         } else if (action instanceof PostgresAction.CheckDivergence it) {

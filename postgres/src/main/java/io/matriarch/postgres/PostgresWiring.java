@@ -45,6 +45,7 @@ import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.Reconnector;
 import io.matriarch.postgres.replication.ReplayBlockers;
+import io.matriarch.postgres.replication.RestoreCommandWatch;
 import io.matriarch.postgres.replication.SiteCatchUp;
 import io.matriarch.postgres.replication.StandbyRepair;
 import io.matriarch.postgres.replication.WalFetcher;
@@ -217,18 +218,6 @@ final class PostgresWiring {
         DivergedWal diverged = new DivergedWal(installation, tracker, dcs, memberFiles, discarded);
         OutsideServer outside = new OutsideServer(installation, tracker, dcs, files);
         ReplayBlockers blockers = new ReplayBlockers(installation, tracker, io);
-        Promoter promoter =
-                new Promoter(
-                        installation,
-                        tracker,
-                        lifecycle,
-                        dcs,
-                        overrides,
-                        callbacks,
-                        stopper,
-                        guardian,
-                        reloader,
-                        blockers);
         Bootstrapper bootstrapper =
                 new Bootstrapper(
                         installation, tracker, lifecycle, memberFiles, files, starter, stopper, io);
@@ -256,7 +245,7 @@ final class PostgresWiring {
                         memberFiles,
                         files,
                         stopper,
-                        readyWal,
+                        unarchived,
                         diverged,
                         settings);
 
@@ -355,15 +344,6 @@ final class PostgresWiring {
                         new StandbyRepair(installation, blockers),
                         slots);
         Applier applier = new Applier(duties.list(), lanes.applying(), actionRuns);
-        faults =
-                () ->
-                        Stream.of(
-                                        slotExecutor
-                                                .fault()
-                                                .filter(any -> lifecycle.role() == Role.PRIMARY),
-                                        applier.fault())
-                                .flatMap(Optional::stream)
-                                .toList();
 
         // The ports, and the procedures
         WalInstaller installer =
@@ -384,6 +364,32 @@ final class PostgresWiring {
                         blockers,
                         installer,
                         statusOf(observations));
+        RestoreCommandWatch restoreCommand =
+                new RestoreCommandWatch(
+                        installation, tracker, lifecycle, dcs, isStreaming(observations));
+        Promoter promoter =
+                new Promoter(
+                        installation,
+                        tracker,
+                        lifecycle,
+                        dcs,
+                        overrides,
+                        callbacks,
+                        stopper,
+                        guardian,
+                        reloader,
+                        blockers,
+                        restoreCommand);
+        faults =
+                () ->
+                        Stream.of(
+                                        slotExecutor
+                                                .fault()
+                                                .filter(any -> lifecycle.role() == Role.PRIMARY),
+                                        restoreCommand.fault(),
+                                        applier.fault())
+                                .flatMap(Optional::stream)
+                                .toList();
         UntestedVersion version = new UntestedVersion(installation);
         Actions actions =
                 new Actions(
@@ -413,7 +419,7 @@ final class PostgresWiring {
                         walFetcher,
                         new Divergence(installation, tracker),
                         rewinder,
-                        new CrashRecoverer(installation, tracker, starter, readyWal));
+                        new CrashRecoverer(installation, tracker, starter, dcs, readyWal));
         LocalActions actionPort =
                 new LocalActions(
                         installation,
@@ -481,6 +487,7 @@ final class PostgresWiring {
                         () -> running.forEach(Cancellation::cancel),
                         () -> lanes.applying().execute(slots::close),
                         archive::close,
+                        restoreCommand::close,
                         diagnostics::close,
                         unarchived::close,
                         exits::close, // Its listeners use the threads.
@@ -492,6 +499,7 @@ final class PostgresWiring {
             fencingPort.guardInherited();
         }
         version.warn();
+        io.execute(restoreCommand::run);
         unarchived.archiveInBackground();
         new Watcher(installation, tracker, exits, wakeLoop, lanes.timer()).start();
         lanes.fence().execute(fencing::rehearse);
@@ -507,6 +515,15 @@ final class PostgresWiring {
         } catch (IOException e) {
             log.debug("the member ID is saved with the next term: {}", ErrorText.of(e));
         }
+    }
+
+    private static BooleanSupplier isStreaming(Observations observations) {
+        return () ->
+                observations
+                        .last()
+                        .flatMap(LocalState::status)
+                        .filter(PostgresStatus::streaming)
+                        .isPresent();
     }
 
     /** Empty if the server is not running, or if the observation takes too long. */

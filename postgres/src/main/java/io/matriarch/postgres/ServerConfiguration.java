@@ -10,6 +10,7 @@ import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.CurrentInstallation;
 import io.matriarch.postgres.server.DynamicCache;
@@ -41,6 +42,7 @@ final class ServerConfiguration {
             Optional<StandbyNames> awaited,
             boolean failoverSlots,
             Optional<List<String>> slotList,
+            boolean holdsArchiver,
             boolean capturesArchiver) {}
 
     private final CurrentInstallation installation;
@@ -194,6 +196,7 @@ final class ServerConfiguration {
                 overrides.awaited(),
                 overrides.failoverSlots().isOn(),
                 overrides.failoverSlots().list(),
+                ArchiveHold.isHeld(installation.get()),
                 overrides.archiverOutput().isCapturing());
     }
 }

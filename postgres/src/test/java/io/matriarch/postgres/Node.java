@@ -137,6 +137,7 @@ public final class Node implements AutoCloseable {
     public Map<String, Object> method = Map.of();
 
     public Duration startTimeout = Duration.ofSeconds(60);
+    public Optional<Duration> archiveStallTimeout = Optional.empty();
     public Map<String, String> recoveryConf = Map.of();
 
     /** Programs that replace PostgreSQL's, by name. The default initdb is {@link CachedInitdb}. */
@@ -291,6 +292,7 @@ public final class Node implements AutoCloseable {
                 prePromote,
                 beforeStop,
                 startTimeout,
+                archiveStallTimeout,
                 true,
                 List.of(),
                 false,

@@ -3,6 +3,7 @@ package io.matriarch.cli.generate;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.Places;
+import io.matriarch.engine.replication.ArchiveWait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -140,6 +141,8 @@ public record BackupSection(
                         "test_interval", Duration.ofDays(testDays).toSeconds()),
                 "postgresql",
                 Map.of(
+                        "archive_stall_timeout",
+                        ArchiveWait.DEFAULT_TIMEOUT.toSeconds(),
                         "parameters",
                         Map.of(
                                 "archive_mode", "on",
@@ -149,15 +152,9 @@ public record BackupSection(
                         Map.of("restore_command", restoreCommand(tool))));
     }
 
-    /**
-     * A promotion waits for this command. By default it retries a connection for 60 s, and waits
-     * for a hung mount without a limit. PostgreSQL would stop at an exit code above 125.
-     */
-    private String restoreCommand(String tool) {
-        String get = tool + " --io-timeout=1 archive-get %f %p";
-        return repository.isSharedDirectory()
-                ? "timeout --foreground --signal=KILL 5 " + get + " || exit 1"
-                : get;
+    /** A forced failover waits for several runs, and each would retry a connection for 60 s. */
+    private static String restoreCommand(String tool) {
+        return tool + " --io-timeout=5 archive-get %f %p";
     }
 
     @Override

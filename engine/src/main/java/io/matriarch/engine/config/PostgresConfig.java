@@ -36,6 +36,7 @@ import java.util.Optional;
  * @param prePromote command
  * @param beforeStop command
  * @param pgCtlTimeout start timeout
+ * @param archiveStallTimeout how long a command for the WAL archive may transfer no data
  * @param usePgRewind whether a former primary may be rewound
  * @param rewindOptions words for pg_rewind, already checked
  * @param removeOnRewindFailure wipe and clone after a failed rewind
@@ -77,6 +78,7 @@ public record PostgresConfig(
         Optional<String> prePromote,
         Optional<String> beforeStop,
         Duration pgCtlTimeout,
+        Optional<Duration> archiveStallTimeout,
         boolean usePgRewind,
         List<String> rewindOptions,
         boolean removeOnRewindFailure,
@@ -179,6 +181,7 @@ public record PostgresConfig(
                 prePromote,
                 beforeStop,
                 pgCtlTimeout,
+                archiveStallTimeout,
                 usePgRewind,
                 rewindOptions,
                 removeOnRewindFailure,

@@ -6,7 +6,8 @@ import java.util.Optional;
  * A fault in the sessions, the configuration or the poolers of a member whose PostgreSQL runs.
  *
  * @param evidence names the session, the file or the object; never the text of a query
- * @param fix the SQL statement that ends the fault, if there is one
+ * @param fix the SQL statement that ends the fault, if there is one; for a promotion, the file that
+ *     ends its wait
  */
 public record Fault(Kind kind, String evidence, Optional<String> fix) {
     /** What is wrong. */
@@ -20,6 +21,8 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         LOCK_OF_SESSION,
         LOCK_OF_PREPARED_TRANSACTION,
         REPLAY_CONFLICT,
+        STALLED_RESTORE_COMMAND,
+        PROMOTION_AWAITS_ARCHIVE,
         OLD_TRANSACTION_IDS,
         EXPIRED_PASSWORD,
         EXPIRING_CERTIFICATE,

@@ -124,8 +124,14 @@ public sealed interface PostgresAction {
      * Ends recovery: pre_promote script, pg_promote, then waits for "in production".
      *
      * @param highestTimeline the new timeline gets a higher number than this
+     * @param archive decides whether the promotion waits for a WAL archive that does not respond
      */
-    record Promote(int highestTimeline) implements PostgresAction {
+    record Promote(int highestTimeline, ArchiveNeed archive) implements PostgresAction {
+        /** A promotion that waits for the archive. */
+        public Promote(int highestTimeline) {
+            this(highestTimeline, ArchiveNeed.ANY_COMMIT);
+        }
+
         @Override
         public String title() {
             return "promote";

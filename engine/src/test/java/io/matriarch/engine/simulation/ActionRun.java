@@ -9,6 +9,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.engine.replication.ArchiveWait;
 import io.matriarch.engine.replication.BlockedReplay;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +80,7 @@ final class ActionRun {
             long usual = node.noise("slow pre_promote").chance(0.1) ? 3_000 : 250;
             later(
                     server.tempo().slowPrePromote ? 600_000 : usual,
-                    () -> promote(promote.highestTimeline()));
+                    () -> promoteAfterArchive(promote));
         } else if (action instanceof PostgresAction.Follow follow) {
             later(150, () -> follow(follow.upstream()));
         } else if (action instanceof PostgresAction.CheckDivergence check) {
@@ -399,6 +400,21 @@ final class ActionRun {
     }
 
     // ---- changing roles
+
+    /** The members have no archive_stall_timeout. */
+    private void promoteAfterArchive(PostgresAction.Promote promotion) {
+        if (server.archiveRecovery().filter(it -> it.archive().isHung()).isEmpty()) {
+            promote(promotion.highestTimeline());
+            return;
+        }
+        Optional<Duration> timeout =
+                new ArchiveWait.OfPromotion(promotion.archive()).timeout(Optional.empty());
+        Runnable next =
+                timeout.isPresent()
+                        ? () -> promote(promotion.highestTimeline())
+                        : () -> promoteAfterArchive(promotion);
+        lane.after(timeout.orElse(Duration.ofSeconds(1)), () -> ifRunning(next));
+    }
 
     private void promote(int highestTimeline) {
         if (server.phase() != Server.Phase.STANDBY) {

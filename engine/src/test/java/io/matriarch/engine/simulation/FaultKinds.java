@@ -186,6 +186,8 @@ final class FaultKinds {
                 of(
                         "promote-restored-copy",
                         c -> c.cluster().fleet().archive().promoteRestoredCopy()),
+                of("hang-archive", c -> c.cluster().fleet().archive().hang(true))
+                        .endedBy(c -> c.cluster().fleet().archive().hang(false)),
                 of("lose-saved-config MEMBER", c -> c.server().remember(Map.of())),
                 of("take-snapshot MEMBER", c -> c.faults().takeSnapshot(c.node())),
                 of("start-snapshot-elsewhere MEMBER", c -> c.faults().startCopy(c.node()))

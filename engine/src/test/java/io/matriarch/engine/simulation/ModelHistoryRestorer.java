@@ -41,7 +41,7 @@ final class ModelHistoryRestorer {
         ArchiveRecovery recovery = server.archiveRecovery().get();
         boolean exempt = node.isPeer() || standbyCluster;
         recovery.readHistoryFiles(exempt || server.tempo().plainRestoreCommand);
-        if (!exempt) {
+        if (!exempt && !recovery.archive().isHung()) {
             restoreHistory(recovery);
         }
     }
@@ -66,6 +66,7 @@ final class ModelHistoryRestorer {
     /** A promotion skips the numbers that members have used, and then those in the archive. */
     int lastSkippedTimeline(int highestOfMembers) {
         return server.archiveRecovery()
+                .filter(recovery -> !recovery.archive().isHung())
                 .map(
                         recovery ->
                                 recovery.archive()

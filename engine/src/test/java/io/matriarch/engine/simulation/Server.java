@@ -1131,7 +1131,10 @@ final class Server {
 
     /** Recovery reads the archive when it has replayed all local WAL and does not stream. */
     private void replayArchive(ArchiveRecovery recovery) {
-        if (connectedAt.isEmpty() && heldUp.isEmpty() && !archivePaused) {
+        if (connectedAt.isEmpty()
+                && heldUp.isEmpty()
+                && !archivePaused
+                && !recovery.archive().isHung()) {
             WalEnd end = recovery.replay(WalEnd.of(this));
             if (end.timeline() != timeline) {
                 world.trace(

@@ -23,13 +23,26 @@ final class WalArchive {
 
     private final Map<Timeline, Long> archivedAt = new HashMap<>();
     private Optional<WalEnd> lastOfCluster = Optional.empty();
+    private boolean hung;
 
     WalArchive(World world) {
         this.world = world;
     }
 
+    /** A hung archive accepts and returns no file. */
+    void hang(boolean on) {
+        hung = on;
+    }
+
+    boolean isHung() {
+        return hung;
+    }
+
     /** A primary archives its history file immediately, and its WAL at intervals. */
     void archiveIfDue(WalEnd primary) {
+        if (hung) {
+            return;
+        }
         Timeline timeline = primary.timeline();
         timelines.putIfAbsent(timeline.number(), new WalEnd(timeline, timeline.begins()));
         long since = archivedAt.computeIfAbsent(timeline, any -> world.nanos());
@@ -41,7 +54,7 @@ final class WalArchive {
     void archive(WalEnd primary) {
         Timeline timeline = primary.timeline();
         archivedAt.put(timeline, world.nanos());
-        if (history(timeline.number()).orElse(timeline) == timeline) {
+        if (!hung && history(timeline.number()).orElse(timeline) == timeline) {
             timelines.put(timeline.number(), primary);
             lastOfCluster = Optional.of(primary);
         }

@@ -7,6 +7,7 @@ import io.matriarch.postgres.conf.ArchiveCommand;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.NativeText;
+import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.PostmasterTracker;
@@ -158,6 +159,9 @@ public final class ArchiveBackfill {
         TimelinePlaceholders.installHistory(
                 installation.get().files(), installation.get().dataPath(), 1, timeline, text);
         ShortTimelines.restoreSegments(installation.get(), directory, current);
+        if (!releaseHold(archive, text)) {
+            return false;
+        }
         dequeueInheritedFiles(archive);
         if (archive.isQueued(HistoryFile.name(timeline))) {
             // If this lasts, the failing archiver is reported.
@@ -175,6 +179,30 @@ public final class ArchiveBackfill {
         return fillGaps(history, new SegmentBackfill(installation, archive, directory, current));
     }
 
+    /** Lets PostgreSQL archive, unless the archive has another timeline with the same number. */
+    private boolean releaseHold(BackfillArchive archive, String history) throws IOException {
+        if (!ArchiveHold.isHeld(installation.get())) {
+            return true;
+        }
+        if (archive.isReadable()
+                && archive.confirmedHistory(timeline)
+                        .filter(it -> !it.equals(history))
+                        .isPresent()) {
+            reportConflict();
+            return false;
+        }
+        Files.delete(ArchiveHold.file(installation.get()));
+        log.info("the WAL archive responds again, and has no other timeline {}", timeline);
+        return true;
+    }
+
+    private void reportConflict() {
+        report(
+                ArchiveGap.Cause.CONFLICT,
+                "\"%s\" in the archive differs from the file in pg_wal"
+                        .formatted(HistoryFile.name(timeline)));
+    }
+
     /** A member that leads again can still have the queue from its last time as the primary. */
     private void dequeueInheritedFiles(BackfillArchive archive) throws IOException {
         String own = "%08X".formatted(timeline);
@@ -189,10 +217,7 @@ public final class ArchiveBackfill {
         if (lost.isEmpty()) {
             if (!history.currentMatches()) {
                 files.unlinkSegments();
-                report(
-                        ArchiveGap.Cause.CONFLICT,
-                        "\"%s\" in the archive differs from the file in pg_wal"
-                                .formatted(HistoryFile.name(timeline)));
+                reportConflict();
                 return false;
             }
             // Segments come first, because PostgreSQL may overwrite them soon.

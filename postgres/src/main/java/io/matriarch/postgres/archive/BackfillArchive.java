@@ -70,6 +70,15 @@ final class BackfillArchive {
         return text;
     }
 
+    /** Like {@link #history}, but fails if a missing file may be an unreachable archive. */
+    Optional<String> confirmedHistory(int timeline) throws IOException {
+        Optional<String> text =
+                archive.confirmingAbsence()
+                        .history(restoreCommand.orElseThrow(), timeline, cancellation);
+        requirePrimary();
+        return text;
+    }
+
     /** A segment of another size counts as missing: the former primary died while it wrote it. */
     boolean hasSegment(String name, long size) throws IOException {
         Optional<Long> found =

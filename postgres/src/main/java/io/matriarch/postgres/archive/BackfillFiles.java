@@ -1,5 +1,6 @@
 package io.matriarch.postgres.archive;
 
+import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
@@ -25,8 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class BackfillFiles {
     private static final Logger log = LoggerFactory.getLogger(BackfillFiles.class);
 
-    /** pg_rewind does not copy a directory with this prefix. */
-    private static final String DIRECTORY = "pgsql_tmp_matriarch_backfill";
+    private static final String DIRECTORY = ArchiveHold.DIRECTORY;
 
     private static final String CHECKED = "matriarch_archive_checked_";
     private static final int MIN_FREE_PERCENT = 5;
@@ -86,6 +86,12 @@ public final class BackfillFiles {
                     "could not keep the former primary's WAL segments: {}; a checkpoint may remove segments that the archive lacks",
                     ErrorText.of(e));
         }
+    }
+
+    /** See {@link ArchiveHold}. It ends with {@link #remove} at the latest. */
+    public void holdArchiver() throws IOException {
+        create();
+        installation.get().files().writeDurably(ArchiveHold.file(installation.get()), "");
     }
 
     private void link(String name) throws IOException {

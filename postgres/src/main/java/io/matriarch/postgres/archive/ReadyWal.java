@@ -32,7 +32,17 @@ public final class ReadyWal {
         this.settings = settings;
     }
 
+    /** Gives up if the archive stalls. The remaining segments keep their {@code .ready} files. */
     public void archive(Cancellation cancellation) {
+        archive(new WalArchive(installation, "ready").withStallTimeout(), cancellation);
+    }
+
+    /** For segments that are lost otherwise. */
+    void archiveWithoutTimeout(Cancellation cancellation) {
+        archive(new WalArchive(installation, "ready"), cancellation);
+    }
+
+    private void archive(WalArchive archive, Cancellation cancellation) {
         Path status = installation.get().dataPath().resolve("pg_wal/archive_status");
         try {
             List<String> segments = ready(status);
@@ -43,7 +53,7 @@ public final class ReadyWal {
             String command = settings.get("archive_command").orElse("");
             for (String segment : command.isEmpty() ? List.<String>of() : segments) {
                 // An archive that hangs or refuses one would do so with each.
-                if (cancellation.cancelled() || !archive(command, segment, cancellation)) {
+                if (cancellation.cancelled() || !archive(archive, command, segment, cancellation)) {
                     return;
                 }
             }
@@ -68,13 +78,13 @@ public final class ReadyWal {
     /**
      * @return whether the next one is worth a try
      */
-    private boolean archive(String command, String segment, Cancellation cancellation)
+    private boolean archive(
+            WalArchive archive, String command, String segment, Cancellation cancellation)
             throws IOException {
         Path file = installation.get().dataPath().resolve("pg_wal").resolve(segment);
         if (!Files.exists(file)) {
             return true;
         }
-        WalArchive archive = new WalArchive(installation, "ready");
         Commands.Result result = archive.push(command, file, WalArchive.LONG_LIMIT, cancellation);
         if (result.ok()) {
             archive.markArchived(file);

@@ -40,7 +40,8 @@ public final class UnarchivedWal {
     private final StoppedSettings settings;
     private final Executor threads;
     private final AtomicBoolean running = new AtomicBoolean();
-    private final Cancellation closed = new Cancellation();
+    private volatile Cancellation background = new Cancellation();
+    private volatile boolean closed;
 
     public UnarchivedWal(
             Supplier<Installation> installation,
@@ -80,17 +81,52 @@ public final class UnarchivedWal {
                 return;
             }
             copy(segments, cancellation);
-            log.warn(
-                    "{} WAL segments were not archived before the primary stopped; they are kept"
-                            + " in {} until they are archived",
-                    segments.size(),
-                    directory());
         } catch (IOException e) {
             log.error(
                     "could not keep the WAL segments that are not archived: {}; the archive may"
                             + " have a gap, so take a new backup",
                     ErrorText.of(e));
         }
+    }
+
+    /**
+     * Archives the segments that a rewind would delete. If the archive fails or stalls, they are
+     * copied instead, so that the rewind need not wait. Call {@link #suspend} first.
+     */
+    public void saveBeforeRewind(Cancellation cancellation) {
+        ReadyWal ready = new ReadyWal(installation, settings);
+        try {
+            // A rewind that was postponed has made its copies already.
+            if (!unsaved().isEmpty()) {
+                ready.archive(cancellation);
+            }
+            if (!unsaved().isEmpty()
+                    && settings.get("archive_command").isPresent()
+                    && !settings.get("archive_mode").orElse("off").equals("off")) {
+                copy(unsaved(), cancellation);
+            }
+            for (String segment : ReadyWal.ready(directory().resolve(STATUS))) {
+                if (WalDirectory.isOriginalArchived(directory().resolve(segment))) {
+                    delete(segment);
+                } else {
+                    installation
+                            .get()
+                            .files()
+                            .writeDurably(status(directory(), segment, "ready"), "rewound\n");
+                }
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "could not keep the WAL segments that are not archived: {}; waiting for archive_command before the rewind",
+                    ErrorText.of(e));
+            ready.archiveWithoutTimeout(cancellation);
+        }
+    }
+
+    private List<String> unsaved() throws IOException {
+        return ReadyWal.ready(wal().resolve(STATUS)).stream()
+                .filter(segment -> !Files.exists(status(directory(), segment, "ready")))
+                .toList();
     }
 
     private void copy(List<String> segments, Cancellation cancellation) throws IOException {
@@ -110,11 +146,17 @@ public final class UnarchivedWal {
             installation.get().files().moveDurably(temporary, directory().resolve(segment));
             installation.get().files().writeDurably(status(directory(), segment, "ready"), "");
         }
+        log.warn(
+                "{} WAL segments were not archived before the primary stopped; they are kept"
+                        + " in {} until they are archived",
+                segments.size(),
+                directory());
     }
 
     /** Archives the saved segments, if there are any, and retries until that succeeds. */
     public void archiveInBackground() {
-        if (Files.isDirectory(directory()) && running.compareAndSet(false, true)) {
+        if (!closed && Files.isDirectory(directory()) && running.compareAndSet(false, true)) {
+            background = new Cancellation();
             threads.execute(
                     () -> {
                         try {
@@ -128,7 +170,17 @@ public final class UnarchivedWal {
 
     /** Terminates a running {@code archive_command}. The next daemon continues. */
     public void close() {
-        closed.cancel();
+        closed = true;
+        background.cancel();
+    }
+
+    /** Stops archiving until the next {@link #archiveInBackground}, and waits for that. */
+    public void suspend(Cancellation cancellation) {
+        background.cancel();
+        boolean waits = true;
+        while (waits && running.get()) {
+            waits = cancellation.tick();
+        }
     }
 
     private void archiveWithRetries() {
@@ -143,7 +195,7 @@ public final class UnarchivedWal {
                 Files.deleteIfExists(directory());
                 return;
             } catch (IOException e) {
-                if (!closed.cancelled()) {
+                if (!background.cancelled()) {
                     log.error(
                             "could not archive the WAL segments in {}: {}; will retry",
                             directory(),
@@ -151,7 +203,7 @@ public final class UnarchivedWal {
                 }
             }
             delay = delay.compareTo(LAST_RETRY) < 0 ? delay.multipliedBy(2) : delay;
-        } while (closed.pause(delay));
+        } while (background.pause(delay));
     }
 
     private void archive(String segment) throws IOException {
@@ -160,11 +212,9 @@ public final class UnarchivedWal {
         // After a promotion, PostgreSQL archives the segments that it still has.
         boolean serverArchives =
                 !installation.get().directory().recoveryConfigured() && Files.exists(ready);
-        if (Files.exists(copy)
-                && !serverArchives
-                && !Files.exists(status(wal(), segment, "done"))) {
+        if (Files.exists(copy) && !serverArchives && !WalDirectory.isOriginalArchived(copy)) {
             WalArchive archive = new WalArchive(installation, "unarchived");
-            Commands.Result result = archive.push(command(), copy, COMMAND_LIMIT, closed);
+            Commands.Result result = archive.push(command(), copy, COMMAND_LIMIT, background);
             if (!result.ok()) {
                 throw new IOException(
                         "archive_command failed for "
@@ -177,7 +227,11 @@ public final class UnarchivedWal {
             }
             log.info("archived WAL segment {} of the former primary", segment);
         }
-        Files.deleteIfExists(copy);
+        delete(segment);
+    }
+
+    private void delete(String segment) throws IOException {
+        Files.deleteIfExists(directory().resolve(segment));
         Files.deleteIfExists(status(directory(), segment, "ready"));
     }
 

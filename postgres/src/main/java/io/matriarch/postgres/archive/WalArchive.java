@@ -1,5 +1,6 @@
 package io.matriarch.postgres.archive;
 
+import io.matriarch.engine.replication.ArchiveWait;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>{@link ReadyWal}, before a rewind or a crash recovery;
- *   <li>{@link UnarchivedWal}, when a former primary starts as a standby;
+ *   <li>{@link UnarchivedWal}, when a former primary starts as a standby or is rewound;
  *   <li>{@link ShutdownSegment}, when the cluster becomes a standby cluster;
  *   <li>{@link ArchiveBackfill}, on a new primary, for what the old one did not archive.
  * </ul>
@@ -47,17 +48,56 @@ public final class WalArchive {
 
     private final Supplier<Installation> installation;
     private final String temporaryName;
+    private final Optional<Patience> patience;
+    private final boolean confirmsAbsence;
 
     /** Examines the temporary copy of an archived file. */
     interface Parser<T> {
         T parse(Path copy) throws IOException;
     }
 
+    /** Decides whether a running command is killed. The command then counts as timed out. */
+    public interface Patience {
+        boolean givesUp(String file, ArchiveWait.Request request);
+    }
+
     /** Callers that can run at the same time need different names. */
     public WalArchive(Supplier<Installation> installation, String caller) {
-        this.installation = installation;
         // pg_rewind does not copy files with this prefix.
-        this.temporaryName = "pgsql_tmp_matriarch_" + caller + ".tmp";
+        this(installation, "pgsql_tmp_matriarch_" + caller + ".tmp", Optional.empty(), false);
+    }
+
+    private WalArchive(
+            Supplier<Installation> installation,
+            String temporaryName,
+            Optional<Patience> patience,
+            boolean confirmsAbsence) {
+        this.installation = installation;
+        this.temporaryName = temporaryName;
+        this.patience = patience;
+        this.confirmsAbsence = confirmsAbsence;
+    }
+
+    /** For a caller that writes may be waiting for. */
+    public WalArchive with(Patience limited) {
+        return new WalArchive(installation, temporaryName, Optional.of(limited), confirmsAbsence);
+    }
+
+    /** Gives up on a command that has stalled for {@code archive_stall_timeout}. */
+    public WalArchive withStallTimeout() {
+        return with((file, request) -> request.exceeds(stallTimeout()));
+    }
+
+    /**
+     * A read then fails if the command is slow to fail, with an exit code other than 1. That is how
+     * backup tools give up on a connection; each has its own code for a missing file.
+     */
+    WalArchive confirmingAbsence() {
+        return new WalArchive(installation, temporaryName, patience, true);
+    }
+
+    private Duration stallTimeout() {
+        return ArchiveWait.timeoutOrDefault(installation.get().config().archiveStallTimeout());
     }
 
     /**
@@ -74,6 +114,7 @@ public final class WalArchive {
                         file,
                         file.getFileName().toString(),
                         limit,
+                        patience,
                         cancellation);
         try {
             return result.code() > 0
@@ -98,7 +139,13 @@ public final class WalArchive {
             String restoreCommand, String name, Path target, Cancellation cancellation)
             throws IOException {
         return WalCommand.run(
-                installation.get(), restoreCommand, target, name, LONG_LIMIT, cancellation);
+                installation.get(),
+                restoreCommand,
+                target,
+                name,
+                LONG_LIMIT,
+                patience,
+                cancellation);
     }
 
     /** The text of a history file. Empty as for {@link #read}. */
@@ -127,6 +174,7 @@ public final class WalArchive {
         Path temporary = WalDirectory.path(installation.get().dataPath()).resolve(temporaryName);
         Files.deleteIfExists(temporary);
         try {
+            long start = System.nanoTime();
             Commands.Result result =
                     WalCommand.run(
                             installation.get(),
@@ -135,6 +183,7 @@ public final class WalArchive {
                             name,
                             Collections.min(
                                     List.of(limit, installation.get().config().pgCtlTimeout())),
+                            patience,
                             cancellation);
             if (cancellation.cancelled()) {
                 return Optional.empty();
@@ -142,7 +191,8 @@ public final class WalArchive {
             if (result.code() < 0) {
                 throw new IOException("restore_command timed out for " + name);
             }
-            if (result.code() > LAST_NOT_FOUND_CODE) {
+            boolean slow = System.nanoTime() - start >= stallTimeout().toNanos();
+            if (result.code() > (confirmsAbsence && slow ? 1 : LAST_NOT_FOUND_CODE)) {
                 throw new IOException(
                         "restore_command failed for %s with exit code %d: %s"
                                 .formatted(name, result.code(), result.lastLine()));

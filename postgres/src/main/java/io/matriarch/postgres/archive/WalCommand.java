@@ -1,14 +1,18 @@
 package io.matriarch.postgres.archive;
 
+import io.matriarch.engine.replication.ArchiveWait;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.SignedProcesses;
+import io.matriarch.postgres.os.StallTimer;
 import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +33,7 @@ public final class WalCommand {
      *
      * @param file to be archived, or to be written
      * @param name of the file in the archive
+     * @param patience may end a command that has stalled
      */
     static Commands.Result run(
             Installation installation,
@@ -36,6 +41,7 @@ public final class WalCommand {
             Path file,
             String name,
             Duration limit,
+            Optional<WalArchive.Patience> patience,
             Cancellation cancellation)
             throws IOException {
         Path data = installation.dataPath().toAbsolutePath();
@@ -43,6 +49,8 @@ public final class WalCommand {
         String line = fill(command, data.relativize(file.toAbsolutePath()).toString(), name);
         // Commands for other files may run at the same time, and must not be ended with this one.
         String signature = file.toAbsolutePath().toString();
+        SignedProcesses processes = new SignedProcesses(VARIABLE + "=" + signature);
+        StallCheck check = new StallCheck(processes, name, patience);
         Commands.Result result =
                 installation
                         .commands()
@@ -50,16 +58,56 @@ public final class WalCommand {
                                 List.of(
                                         "/bin/sh",
                                         "-c",
-                                        "cd \"$0\" || exit\n" + line,
+                                        // The shell stays, and can be killed if a mount hangs.
+                                        "cd \"$0\" || exit\n" + line + "\nexit",
                                         data.toString()),
                                 Map.of(VARIABLE, signature),
                                 limit,
-                                cancellation);
+                                cancellation,
+                                check);
+        if (check.killed && !result.ok()) {
+            return new Commands.Result(-1, "the command has stalled");
+        }
         if (result.code() < 0) {
             // The shell does not pass the signal on to its children.
-            new SignedProcesses(VARIABLE + "=" + signature).end();
+            processes.end();
         }
         return result;
+    }
+
+    /** Kills a command when the caller's patience with it has ended. */
+    private static final class StallCheck implements Runnable {
+        /** Each check reads the environment of all processes. */
+        private static final Duration INTERVAL = Duration.ofMillis(100);
+
+        private final SignedProcesses processes;
+        private final String name;
+        private final Optional<WalArchive.Patience> patience;
+        private final StallTimer timer = new StallTimer();
+        private Duration checkedAt = Duration.ZERO;
+        private boolean killed;
+
+        StallCheck(SignedProcesses processes, String name, Optional<WalArchive.Patience> patience) {
+            this.processes = processes;
+            this.name = name;
+            this.patience = patience;
+        }
+
+        @Override
+        public void run() {
+            if (patience.isEmpty() || timer.age().minus(checkedAt).compareTo(INTERVAL) < 0) {
+                return;
+            }
+            Duration stalled =
+                    timer.stalledFor(processes.alive().stream().map(ServerProcess::pid).toList());
+            checkedAt = timer.age();
+            if (killed
+                    || patience.get()
+                            .givesUp(name, new ArchiveWait.Request(0, stalled, checkedAt))) {
+                killed = true;
+                processes.alive().forEach(ServerProcess::kill);
+            }
+        }
     }
 
     public static String fill(String command, String path, String name) {

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.conf;
 
+import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.ArchiverOutput;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import java.util.Locale;
@@ -41,6 +42,14 @@ public final class ArchiveCommand {
     static void captureOutput(Map<String, String> parameters) {
         if (isUsed(parameters)) {
             parameters.put(SETTING, ArchiverOutput.PREFIX + parameters.get(SETTING));
+        }
+    }
+
+    /** Also keeps PostgreSQL from overwriting the segments that the archive may still lack. */
+    static void hold(Map<String, String> parameters) {
+        if (isUsed(parameters)) {
+            parameters.put(SETTING, ArchiveHold.PREFIX + parameters.get(SETTING));
+            parameters.put("wal_recycle", "off");
         }
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
@@ -126,6 +127,9 @@ public final class ConfigFiles {
         }
         Optional<StandbyNames> awaited = overrides.awaited();
         awaited.ifPresent(names -> values.put(AwaitedStandbys.SETTING, names.text()));
+        if (ArchiveHold.isHeld(installation.get())) {
+            ArchiveCommand.hold(values);
+        }
         if (overrides.archiverOutput().isCapturing()) {
             ArchiveCommand.captureOutput(values);
         }

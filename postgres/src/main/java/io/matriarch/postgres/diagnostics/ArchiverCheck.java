@@ -4,6 +4,7 @@ import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
 import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.os.StallTimer;
 import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MessageCatalogs;
@@ -41,6 +42,8 @@ final class ArchiverCheck {
     private static final String READY = ".ready";
     private static final Duration HANG_LIMIT = Duration.ofMinutes(5);
 
+    private static final Duration STALL_LIMIT = Duration.ofSeconds(20);
+
     private static final String LAST_FAILURE =
             """
             SELECT last_failed_wal FROM pg_catalog.pg_stat_archiver
@@ -65,7 +68,7 @@ final class ArchiverCheck {
     private Optional<Backlog> backlog = Optional.empty();
     private Optional<Long> archiver = Optional.empty();
     private int checks;
-    private long backlogSince;
+    private StallTimer command = new StallTimer();
     private Optional<ArchiverFailure> failure = Optional.empty();
 
     private record Backlog(ServerProcess postmaster, String nextFile) {}
@@ -96,7 +99,7 @@ final class ArchiverCheck {
         if (now.isEmpty() || !now.equals(backlog)) {
             backlog = now;
             checks = 0;
-            backlogSince = System.nanoTime();
+            command = new StallTimer();
             failure = Optional.empty();
             overrides.archiverOutput().stop();
         } else if (activity.isPresent()) {
@@ -128,9 +131,17 @@ final class ArchiverCheck {
             String error = ARCHIVER_EXITS + commandError().map(text -> "; " + text).orElse("");
             return Optional.of(new ArchiverFailure(next, error, waiting.size()));
         }
+        List<Long> processes = archiver.map(ProcFs::descendants).orElse(List.of());
+        Duration stalled = command.stalledFor(processes);
+        if (!processes.isEmpty() && stalled.compareTo(STALL_LIMIT) >= 0) {
+            String error =
+                    "archive_command has transferred no data for %d s; the archive does not respond"
+                            .formatted(stalled.toSeconds());
+            return Optional.of(new ArchiverFailure(next, error, waiting.size()));
+        }
         String hangs =
                 "archive_command has not finished for " + HANG_LIMIT.toMinutes() + " minutes";
-        return System.nanoTime() - backlogSince >= HANG_LIMIT.toNanos()
+        return command.age().compareTo(HANG_LIMIT) >= 0
                 ? Optional.of(new ArchiverFailure(next, hangs, waiting.size()))
                 : Optional.empty();
     }

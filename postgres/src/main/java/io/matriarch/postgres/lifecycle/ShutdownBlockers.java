@@ -7,6 +7,7 @@ import io.matriarch.postgres.lifecycle.ReplicationClients.Client;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.os.StallTimer;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.LifecycleView;
@@ -74,7 +75,7 @@ final class ShutdownBlockers {
     private boolean archiverAskedToExit;
 
     /** Since when PostgreSQL has waited for a process that shows the same progress. */
-    private record Wait(String progress, long since) {}
+    private record Wait(String progress, long since, StallTimer commands) {}
 
     ShutdownBlockers(
             Supplier<Installation> installation,
@@ -147,7 +148,7 @@ final class ShutdownBlockers {
             String progress = mayFinish(child) ? child.progress() : "";
             waits.merge(
                     child.process(),
-                    new Wait(progress, now),
+                    new Wait(progress, now, new StallTimer()),
                     (old, next) -> old.progress().equals(progress) ? old : next);
         }
         if (PostmasterChild.isSuspended(postmaster)) {
@@ -156,8 +157,9 @@ final class ShutdownBlockers {
             resume(postmaster);
         }
         for (PostmasterChild child : children) {
-            if (waited(child.process(), now).compareTo(limit(child)) >= 0) {
-                terminate(child);
+            if (waited(child.process(), now).compareTo(limit(child)) >= 0
+                    || hasStalledCommand(child)) {
+                terminate(child, now);
             } else if (child.kind() != Kind.WAL_SENDER) {
                 resume(child.process());
             }
@@ -274,6 +276,19 @@ final class ShutdownBlockers {
                 : LIMIT;
     }
 
+    /** Only with {@code archive_stall_timeout}, because a killed command can leave half a file. */
+    private boolean hasStalledCommand(PostmasterChild child) {
+        Optional<Duration> timeout = installation.get().config().archiveStallTimeout();
+        return child.kind() == Kind.ARCHIVER
+                && timeout.isPresent()
+                && waits.containsKey(child.process())
+                && waits.get(child.process())
+                                .commands()
+                                .stalledFor(ProcFs.descendants(child.pid()))
+                                .compareTo(timeout.get())
+                        >= 0;
+    }
+
     private Duration waited(ServerProcess process, long now) {
         return Duration.ofNanos(waits.containsKey(process) ? now - waits.get(process).since() : 0);
     }
@@ -281,12 +296,12 @@ final class ShutdownBlockers {
     /**
      * Is repeated: a process that blocks while it sends the error message needs a second signal.
      */
-    private void terminate(PostmasterChild child) {
+    private void terminate(PostmasterChild child, long now) {
         if (terminated.add(child.process())) {
             log.warn(
                     "terminating {}, which has blocked the shutdown for {} s",
                     name(child),
-                    limit(child).toSeconds());
+                    waited(child.process(), now).toSeconds());
         }
         installation.get().commands().signal("TERM", child.pid());
         child.commands().forEach(ServerProcess::kill);

@@ -33,6 +33,8 @@ public final class ProcFs {
     private static final Pattern ATTACHED_SEGMENT =
             Pattern.compile(" *+(?:\\S++ ++){4}(\\d++) ++\\d++ ++[1-9]");
 
+    private static final Pattern IO_BYTES = Pattern.compile("(?m)^[rw]char: (\\d+)");
+
     private ProcFs() {}
 
     /** Whether the process lives cannot be told now. */
@@ -153,6 +155,30 @@ public final class ProcFs {
             }
             throw e;
         }
+    }
+
+    /**
+     * The bytes that the threads of a process have read and written, without those of its children.
+     *
+     * @throws Unreadable for a process of another user
+     */
+    public static long ioBytes(long pid) {
+        Path tasks = of(pid, "task");
+        long bytes = 0;
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
+            for (Path thread : threads) {
+                Matcher counter = IO_BYTES.matcher(text(thread.resolve("io")).orElse(""));
+                while (counter.find()) {
+                    bytes += Long.parseLong(counter.group(1));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException | Unreadable e) {
+            // The files of a process that is exiting belong to root.
+            if (stat(pid).filter(stat -> !stat.dead()).isPresent() && !title(pid).isEmpty()) {
+                throw new Unreadable(tasks, new IOException(ErrorText.of(e), e));
+            }
+        }
+        return bytes;
     }
 
     /** Also a zombie, and also one that cannot be looked at. */

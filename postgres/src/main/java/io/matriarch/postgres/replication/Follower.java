@@ -80,7 +80,7 @@ public final class Follower {
                         lifecycle,
                         dcs,
                         memberFiles,
-                        new WalArchive(installation, "start"));
+                        new WalArchive(installation, "start").withStallTimeout());
     }
 
     /** By postgresql.conf. */

@@ -3,6 +3,7 @@ package io.matriarch.postgres.replication;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.replication.BlockedReplay;
 import io.matriarch.postgres.archive.ArchiveBackfill;
@@ -56,6 +57,7 @@ public final class Promoter {
     private final TimelinePlaceholders placeholders;
     private final TimelineSkipper skipper;
     private final ReplayBlockers blockers;
+    private final RestoreCommandWatch restoreCommand;
 
     /**
      * Also takes back the request of an earlier daemon. A server that may have heard it counts as
@@ -71,7 +73,9 @@ public final class Promoter {
             Stopper stopper,
             Guardian guardian,
             Reloader reloader,
-            ReplayBlockers blockers) {
+            ReplayBlockers blockers,
+            RestoreCommandWatch restoreCommand) {
+        this.restoreCommand = restoreCommand;
         this.blockers = blockers;
         this.installation = installation;
         this.tracker = tracker;
@@ -83,7 +87,7 @@ public final class Promoter {
         this.request = new PromoteRequest(installation, tracker);
         this.headway = new Headway(installation, tracker, dcs, overrides, reloader);
         this.placeholders = new TimelinePlaceholders(installation);
-        this.skipper = new TimelineSkipper(installation, placeholders);
+        this.skipper = new TimelineSkipper(installation, placeholders, reloader);
         request.withdraw();
         blockers.restoreSettings();
         if (request.concernsRunningServer() && !request.isDone()) {
@@ -95,7 +99,9 @@ public final class Promoter {
     }
 
     public ActionResult promote(
-            int highestTimeline, Consumer<ActionProgress> progress, Cancellation cancellation) {
+            PostgresAction.Promote action,
+            Consumer<ActionProgress> progress,
+            Cancellation cancellation) {
         if (lifecycle.role() == Role.PRIMARY) {
             return new ActionResult.Succeeded();
         }
@@ -118,7 +124,11 @@ public final class Promoter {
         headway.hold();
         // From here on the server may open at any moment: for every fence it counts as a primary.
         lifecycle.report(ServerLifecycle.Event.PROMOTION_BEGUN);
-        ActionResult result = request(highestTimeline, progress, cancellation);
+        ActionResult result;
+        try (RestoreCommandWatch.Promotion archive =
+                restoreCommand.beginPromotion(action.archive())) {
+            result = request(action.highestTimeline(), archive, progress, cancellation);
+        }
         if (!result.succeeded()) {
             giveUp(result);
         } else if (!cancellation.cancelled()) {
@@ -130,7 +140,10 @@ public final class Promoter {
     }
 
     private ActionResult request(
-            int highestTimeline, Consumer<ActionProgress> progress, Cancellation cancellation) {
+            int highestTimeline,
+            RestoreCommandWatch.Promotion archive,
+            Consumer<ActionProgress> progress,
+            Cancellation cancellation) {
         Optional<ServerProcess> postmaster = tracker.postmaster();
         if (postmaster.isEmpty()) {
             return new ActionResult.Failed("cannot promote: PostgreSQL is not running");
@@ -138,7 +151,7 @@ public final class Promoter {
         try {
             if (!request.isDone()) {
                 new PausedReplay(installation).beforePromotion();
-                skipper.skipUsed(highestTimeline, cancellation);
+                skipper.skipUsed(highestTimeline, archive::givesUp, cancellation);
                 if (ArchiveBackfill.isConfigured(installation.get().config())) {
                     new BackfillFiles(installation).linkSegments();
                 }
@@ -156,7 +169,7 @@ public final class Promoter {
         boolean told = request.tell(postmaster.get());
         progress.accept(new ActionProgress.Promoted());
         try (ReplayBlockers.Watch watch = blockers.watch(BlockedReplay.GRACE)) {
-            return awaitProduction(postmaster.get(), told, watch, cancellation);
+            return awaitProduction(postmaster.get(), told, watch, archive, cancellation);
         }
     }
 
@@ -204,6 +217,7 @@ public final class Promoter {
             ServerProcess postmaster,
             boolean alreadyTold,
             ReplayBlockers.Watch watch,
+            RestoreCommandWatch.Promotion archive,
             Cancellation cancellation) {
         boolean told = alreadyTold;
         while (true) {
@@ -219,6 +233,7 @@ public final class Promoter {
                 return new ActionResult.Failed(watch.failure().get());
             }
             told = told || request.tell(postmaster);
+            archive.poll();
             overrides.failoverSlots().stopWorker(postmaster);
             if (!cancellation.tick()) {
                 return new ActionResult.Cancelled();

@@ -204,7 +204,7 @@ public final class ReplayBlockers {
             }
         }
 
-        /** The command is not killed: the archive may have commits that this standby lacks. */
+        /** {@link RestoreCommandWatch} ends only a command that can have no needed commits. */
         private void reportHangingCommand() {
             List<Long> running = processes.commands();
             if (!running.equals(commands)) {
@@ -213,7 +213,7 @@ public final class ReplayBlockers {
             } else if (!running.isEmpty()
                     && System.nanoTime() - commandsSince >= REPORT_AFTER.toNanos()) {
                 warnOnce(
-                        "the promotion has waited %d s for restore_command or recovery_end_command (process %d); check what that command waits for, and give it a timeout"
+                        "the promotion has waited %d s for restore_command or recovery_end_command (process %d); check what that command waits for, and run \"matriarchctl explain\""
                                 .formatted(REPORT_AFTER.toSeconds(), running.get(0)));
             }
         }

@@ -1,7 +1,9 @@
 package io.matriarch.postgres.replication;
 
 import io.matriarch.postgres.archive.ArchiveBackfill;
+import io.matriarch.postgres.archive.BackfillFiles;
 import io.matriarch.postgres.archive.WalArchive;
+import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.ControlFile;
@@ -22,38 +24,65 @@ final class TimelineSkipper {
 
     private final Supplier<Installation> installation;
     private final TimelinePlaceholders placeholders;
-    private final WalArchive archive;
+    private final Reloader reloader;
 
-    TimelineSkipper(Supplier<Installation> installation, TimelinePlaceholders placeholders) {
+    TimelineSkipper(
+            Supplier<Installation> installation,
+            TimelinePlaceholders placeholders,
+            Reloader reloader) {
         this.installation = installation;
         this.placeholders = placeholders;
-        this.archive = new WalArchive(installation, "promotion");
+        this.reloader = reloader;
     }
 
     /**
      * Skips the numbers that members have used, and those in the WAL archive. A member that reads
-     * an archive but cannot complete it skips only the latter: any other gap would end a recovery
-     * early. A failure is logged, and does not prevent the promotion.
+     * an archive but cannot complete it skips only the latter, if it can: any other gap would end a
+     * recovery early. A failure is logged, and does not prevent the promotion.
      */
-    void skipUsed(int highestOfMembers, Cancellation cancellation) {
+    void skipUsed(int highestOfMembers, WalArchive.Patience patience, Cancellation cancellation) {
         Optional<String> command = RestoreCommand.of(installation.get().config());
-        if (command.isEmpty() || ArchiveBackfill.isConfigured(installation.get().config())) {
+        boolean archives = ArchiveBackfill.isConfigured(installation.get().config());
+        if (command.isEmpty() || archives) {
             placeholders.skipThrough(highestOfMembers);
         }
         if (command.isEmpty()) {
             return;
         }
         try {
-            skipArchived(command.get(), cancellation);
+            skipArchived(command.get(), patience, cancellation);
         } catch (IOException e) {
             log.warn(
                     "could not skip the timeline numbers in the WAL archive: {}; the new timeline"
                             + " may get a number that the archive already has",
                     ErrorText.of(e));
+            if (archives) {
+                holdArchiver();
+            } else {
+                placeholders.skipThrough(highestOfMembers);
+            }
         }
     }
 
-    private void skipArchived(String command, Cancellation cancellation) throws IOException {
+    private void holdArchiver() {
+        try {
+            new BackfillFiles(installation).holdArchiver();
+            reloader.write().check();
+            // The postmaster reloads before it starts the archiver.
+            if (!reloader.signal()) {
+                throw new IOException("could not signal PostgreSQL to reload");
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "could not delay archiving until the archive has been checked: {}; a timeline with the same number would be overwritten",
+                    ErrorText.of(e));
+        }
+    }
+
+    private void skipArchived(
+            String command, WalArchive.Patience patience, Cancellation cancellation)
+            throws IOException {
+        WalArchive archive = new WalArchive(installation, "promotion").with(patience);
         int current =
                 ControlFile.head(installation.get())
                         .orElseThrow(() -> new IOException("could not read pg_control"))

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.rewind;
 
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.archive.ReadyWal;
@@ -10,13 +11,16 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.NativeText;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerFiles;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +39,16 @@ public final class CrashRecoverer {
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
     private final Starter starter;
+    private final DcsCache dcs;
     private final ReadyWal readyWal;
 
     public CrashRecoverer(
             Supplier<Installation> installation,
             PostmasterTracker tracker,
             Starter starter,
+            DcsCache dcs,
             ReadyWal readyWal) {
+        this.dcs = dcs;
         this.installation = installation;
         this.tracker = tracker;
         this.starter = starter;
@@ -81,9 +87,14 @@ public final class CrashRecoverer {
         }
         log.info("pg_controldata:");
         installation.get().control().forEach((name, value) -> log.info("  {}: {}", name, value));
-        readyWal.archive(cancellation);
+        // Without a leader, the election may be waiting for this recovery.
+        if (dcs.view().filter(ClusterView::isUnlocked).isEmpty()) {
+            readyWal.archive(cancellation);
+        }
         try {
-            emptyArchiveStatus();
+            // The recovery's checkpoint would remove archived segments, which a rewind may need.
+            List<Path> archived = archivedFiles();
+            changeStatus(archived, "done", "ready");
             List<String> words = singleUser(installation.get(), options(installation.get()));
             directory.removeRecoverySignals();
             Commands.Result result =
@@ -91,6 +102,7 @@ public final class CrashRecoverer {
                             .get()
                             .commands()
                             .run(words, tracker.staleOwner(), LIMIT, cancellation);
+            changeStatus(archived, "ready", "done");
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
             }
@@ -105,14 +117,21 @@ public final class CrashRecoverer {
         }
     }
 
-    private void emptyArchiveStatus() throws IOException {
-        Path status = installation.get().dataPath().resolve("pg_wal/archive_status");
-        if (!Files.isDirectory(status)) {
-            return;
-        }
-        try (Stream<Path> entries = Files.list(status)) {
-            for (Path entry : entries.toList()) {
-                Files.deleteIfExists(entry);
+    private List<Path> archivedFiles() throws IOException {
+        Path data = installation.get().dataPath();
+        return WalDirectory.fileNames(data).stream()
+                .map(WalDirectory.path(data)::resolve)
+                .filter(file -> Files.exists(WalDirectory.status(file, "done")))
+                .toList();
+    }
+
+    private static void changeStatus(List<Path> files, String from, String to) throws IOException {
+        for (Path file : files) {
+            if (Files.exists(WalDirectory.status(file, from))) {
+                Files.move(
+                        WalDirectory.status(file, from),
+                        WalDirectory.status(file, to),
+                        StandardCopyOption.REPLACE_EXISTING);
             }
         }
     }

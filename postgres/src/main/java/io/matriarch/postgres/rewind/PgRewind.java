@@ -5,6 +5,7 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
@@ -18,6 +19,7 @@ import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.LoginTriggers;
 import io.matriarch.postgres.sql.SessionSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -86,6 +88,8 @@ final class PgRewind {
         Optional<String> restoreCommand = settings.known("restore_command");
         boolean fetches = restoreCommand.isPresent() && fetchesItself();
         List<String> words = words(config, keys, fetches);
+        // The standby may have been skipping the archive when it stopped.
+        Files.deleteIfExists(installation.get().dataPath().resolve(RestoreCommand.SKIP_FILE));
         log.info("running pg_rewind from {}", leader.name());
 
         try (UserFiles userFiles =

@@ -6,7 +6,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
-import io.matriarch.postgres.archive.ReadyWal;
+import io.matriarch.postgres.archive.UnarchivedWal;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.StoppedSettings;
@@ -57,7 +57,7 @@ public final class Rewinder {
     private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final Stopper stopper;
-    private final ReadyWal readyWal;
+    private final UnarchivedWal unarchived;
     private final DivergedWal diverged;
     private final HalfRewound halfRewound;
     private final PrivateTimeline privateTimeline;
@@ -69,7 +69,7 @@ public final class Rewinder {
             MemberFiles memberFiles,
             ConfigFiles files,
             Stopper stopper,
-            ReadyWal readyWal,
+            UnarchivedWal unarchived,
             DivergedWal diverged,
             StoppedSettings settings) {
         this.installation = installation;
@@ -77,7 +77,7 @@ public final class Rewinder {
         this.memberFiles = memberFiles;
         this.files = files;
         this.stopper = stopper;
-        this.readyWal = readyWal;
+        this.unarchived = unarchived;
         this.diverged = diverged;
         this.halfRewound = new HalfRewound(installation);
         this.privateTimeline = new PrivateTimeline(installation, tracker, files, halfRewound);
@@ -104,8 +104,9 @@ public final class Rewinder {
         if (halfRewound.underWay()) {
             return new ActionResult.NotYet("an earlier pg_rewind is still running on this member");
         }
+        unarchived.suspend(cancellation);
         if (!halfRewound.present()) {
-            readyWal.archive(cancellation);
+            unarchived.saveBeforeRewind(cancellation);
         }
         try {
             LeaderProbe probe = new LeaderProbe(installation.get().config(), leader);
@@ -161,9 +162,7 @@ public final class Rewinder {
         }
     }
 
-    /**
-     * pg_rewind deletes the files that its source lacks, including those of {@link UnarchivedWal}.
-     */
+    /** pg_rewind deletes the files of {@link UnarchivedWal} that could not be set aside. */
     private Commands.Result run(
             Member leader, LeaderProbe.Readiness readiness, Cancellation cancellation)
             throws IOException {

@@ -4,6 +4,7 @@ import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.server.SetAsideFiles;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,12 +13,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,12 +82,29 @@ final class UserFiles implements AutoCloseable {
         if (obstacle.isPresent()) {
             throw new ProtectedDirectory(obstacle.get());
         }
+        setUnarchivedWalAside();
         for (UserFile file : all) {
             if (file.attributes().isSymbolicLink() || file.isProtected()) {
                 replaceByCopy(file.path());
             } else if (file.own()) {
                 makeWritable(file);
             }
+        }
+    }
+
+    /** File by file, because pg_wal may be on another file system. */
+    private void setUnarchivedWalAside() {
+        Path directory = WalDirectory.path(data).resolve(WalDirectory.UNARCHIVED);
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (Stream<Path> tree = Files.walk(directory)) {
+            for (Path file :
+                    tree.filter(Files::isRegularFile).sorted(Comparator.reverseOrder()).toList()) {
+                setAside.add(file);
+            }
+        } catch (IOException e) {
+            LOG.warn("could not protect \"{}\" from pg_rewind: {}", directory, ErrorText.of(e));
         }
     }
 

@@ -251,16 +251,14 @@ public final class ExternalDirectories {
     /** The segments in {@link WalDirectory#UNARCHIVED} that are still not archived. */
     public List<String> unarchivedSegments() throws IOException {
         Path wal = WalDirectory.path(installation.get().dataPath());
-        return new DataDirectory(wal.resolve(WalDirectory.UNARCHIVED))
-                .entries().stream()
-                        .map(entry -> entry.getFileName().toString())
-                        .filter(name -> name.matches("\\p{XDigit}{24}.*"))
-                        .filter(
-                                name ->
-                                        !Files.exists(
-                                                wal.resolve("archive_status/" + name + ".done")))
-                        .sorted()
-                        .toList();
+        List<String> segments = new ArrayList<>();
+        for (Path copy : new DataDirectory(wal.resolve(WalDirectory.UNARCHIVED)).entries()) {
+            String name = copy.getFileName().toString();
+            if (name.matches("\\p{XDigit}{24}.*") && !WalDirectory.isOriginalArchived(copy)) {
+                segments.add(name);
+            }
+        }
+        return segments.stream().sorted().toList();
     }
 
     /** Logs the loss of these {@link #unarchivedSegments}, if there are any. */

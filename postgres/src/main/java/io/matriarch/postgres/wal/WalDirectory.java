@@ -105,6 +105,18 @@ public final class WalDirectory {
         return file.resolveSibling("archive_status").resolve(file.getFileName() + "." + suffix);
     }
 
+    /**
+     * Whether PostgreSQL has archived the original of a copy in {@link #UNARCHIVED}. After a
+     * rewind, the status files are those of its source, and prove nothing. The copy's own {@code
+     * .ready} file is then not empty.
+     */
+    public static boolean isOriginalArchived(Path copy) throws IOException {
+        Path ready = status(copy, "ready");
+        Path original = copy.getParent().resolveSibling(copy.getFileName());
+        return Files.exists(status(original, "done"))
+                && (!Files.exists(ready) || Files.size(ready) == 0);
+    }
+
     /** The path of {@code pg_wal}. */
     public static Path path(Path dataDirectory) {
         return dataDirectory.resolve("pg_wal");

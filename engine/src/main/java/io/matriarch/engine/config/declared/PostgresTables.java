@@ -54,6 +54,7 @@ final class PostgresTables {
             pre_promote | text | | reload | Command to run before a promotion. If it fails, this member is not promoted.
             before_stop | text | | reload | Command to run before PostgreSQL is stopped.
             pg_ctl_timeout | integer 0.. s | 60 | reload | How long to wait for PostgreSQL to start.
+            archive_stall_timeout | integer 1..3600 s | | reload | How long `restore_command` or `archive_command` may transfer no data before the daemon [goes on without the WAL archive](wal-archive.md#an-archive-that-does-not-respond). If it is set, an asynchronous failover does so too.
             use_unix_socket | boolean | off | reload | The daemon connects to its PostgreSQL through the Unix socket.
             use_unix_socket_repl | boolean | off | reload | The daemon uses the Unix socket for replication connections to its PostgreSQL.
             krbsrvname | text | | reload | Kerberos service name.

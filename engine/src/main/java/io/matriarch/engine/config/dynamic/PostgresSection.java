@@ -68,6 +68,9 @@ final class PostgresSection {
                 section.textUnlessOff("pre_promote"),
                 section.textUnlessOff("before_stop"),
                 startTimeout(section, warnings),
+                section.allowed("archive_stall_timeout")
+                        .flatMap(Words::rounded)
+                        .map(Duration::ofSeconds),
                 section.flag("use_pg_rewind"),
                 CommandOptions.rewind(section.values().get("rewind"), warnings),
                 section.flag("remove_data_directory_on_rewind_failure"),

@@ -4,6 +4,7 @@ import io.matriarch.engine.decide.election.Verdict.Preference;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.port.ArchiveNeed;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,24 @@ public final class Election {
     /** The same for a member that will have the leader's final position, and so passes stage 5. */
     public static Optional<Obstacle> obstacleWithFinalPosition(Ballot ballot) {
         return new Election(ballot).obstacleBeforeRanking();
+    }
+
+    /** What only the WAL archive can have, for a member that has won with this ballot. */
+    public static ArchiveNeed archiveNeed(Ballot ballot) {
+        return new Election(ballot).archiveNeed();
+    }
+
+    private ArchiveNeed archiveNeed() {
+        if (ballot.isForced(me) || ballot.policy().standbyCluster()) {
+            return ArchiveNeed.ANY_COMMIT;
+        }
+        if (reachesFinalPosition(share(me))) {
+            return ArchiveNeed.NONE;
+        }
+        return !ballot.syncSets().isEmpty()
+                        && ballot.syncSets().stream().noneMatch(set -> set.voters().isEmpty())
+                ? ArchiveNeed.UNACKNOWLEDGED_COMMITS
+                : ArchiveNeed.ASYNCHRONOUS_COMMITS;
     }
 
     private Optional<Obstacle> obstacleBeforeRanking() {
@@ -225,10 +244,7 @@ public final class Election {
         if (ballot.syncSets().isEmpty()) {
             return lag(position);
         }
-        RecordedState recorded = ballot.recorded();
-        if (recorded.finalPositionOn(current.branch())
-                .filter(end -> !end.after(position))
-                .isPresent()) {
+        if (reachesFinalPosition(position)) {
             return Optional.empty();
         }
         Optional<Obstacle> noQuorum =
@@ -237,6 +253,13 @@ public final class Election {
                         .findFirst();
         Optional<Obstacle> belowFloor = belowFloor(position);
         return isSetBack(me) ? belowFloor.or(() -> noQuorum) : noQuorum.or(() -> belowFloor);
+    }
+
+    private boolean reachesFinalPosition(Lsn position) {
+        return ballot.recorded()
+                .finalPositionOn(current.branch())
+                .filter(end -> !end.after(position))
+                .isPresent();
     }
 
     /** Under a leader that published no floor, the lag is the only check of the position. */

@@ -264,7 +264,8 @@ final class Viewpoint {
                         cluster.isUnlocked() ? known.primaries() : Map.of(),
                         known.vacancy(),
                         watch,
-                        Arrivals.NONE);
+                        Arrivals.NONE,
+                        known.archiveNeed());
         Memory memory = isHere(name) ? here.memory() : memoryOf(name);
         return memory.withElection(it -> election)
                 .withTerms(

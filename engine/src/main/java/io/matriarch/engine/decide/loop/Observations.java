@@ -19,6 +19,7 @@ import io.matriarch.engine.decide.state.Synchrony;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.port.ArchiveNeed;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
 import java.util.Optional;
@@ -49,10 +50,18 @@ public final class Observations {
                                         RespondingPrimaries.update(s),
                                         it.vacancy().update(s, wasPrimary),
                                         it.leaseWatch().update(s, seen.term()),
-                                        it.arrivals().look(s)))
+                                        it.arrivals().look(s),
+                                        archiveNeed(s)))
                 .withSynchrony(synchrony(s, seen.term()))
                 .withFollowed(StandbyCluster.followed(s))
                 .withGrace(grace(s));
+    }
+
+    /** A leader that is promoted again in its own term has every commit that it acknowledged. */
+    private static ArchiveNeed archiveNeed(Situation s) {
+        return s.primary()
+                ? ArchiveNeed.UNACKNOWLEDGED_COMMITS
+                : s.memory().election().archiveNeed();
     }
 
     private static GraceMemory grace(Situation s) {

@@ -14,6 +14,7 @@ import io.matriarch.engine.decide.rules.UnfencedLeaders;
 import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
 import io.matriarch.engine.decide.state.Memory.Followed;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.port.ArchiveNeed;
 import io.matriarch.engine.port.PostgresAction;
 import java.util.List;
 import java.util.Optional;
@@ -66,10 +67,7 @@ final class Promoting {
 
     /** A lease that was not won, or a change since the election, needs a new election. */
     private static Optional<Move> repeatElection(Situation s) {
-        boolean elected =
-                s.hasOwnTerm()
-                        || !s.lease().found() && s.term().equals(s.memory().terms().electedAfter());
-        if (elected && !s.memory().synchrony().key().isContested(s.cluster().sync())) {
+        if (isElected(s) && !s.memory().synchrony().key().isContested(s.cluster().sync())) {
             return Optional.empty();
         }
         return Candidacy.forHeldLease(
@@ -77,10 +75,16 @@ final class Promoting {
                 why -> release(s, "this member is not the best candidate (" + why.words() + ")"));
     }
 
+    private static boolean isElected(Situation s) {
+        return s.hasOwnTerm()
+                || !s.lease().found() && s.term().equals(s.memory().terms().electedAfter());
+    }
+
     private static Move prepareAndPromote(Situation s) {
         return s.hasOwnTerm()
                 ? SynchronousRules.beforePromotion(s).orElseGet(() -> promote(s))
-                : Leading.announceTerm(s);
+                : Leading.announceTerm(
+                        isElected(s) ? s : s.withMemory(Candidacy.afterHeldLease(s)));
     }
 
     private static Move promote(Situation s) {
@@ -112,6 +116,9 @@ final class Promoting {
 
     /** A promotion to a timeline number that no other member is known to have used. */
     static PostgresAction promotion(Situation s) {
-        return new PostgresAction.Promote(s.recorded().highestTimeline());
+        boolean wasStandbyCluster = s.memory().followed().isPresent();
+        return new PostgresAction.Promote(
+                s.recorded().highestTimeline(),
+                wasStandbyCluster ? ArchiveNeed.ANY_COMMIT : s.memory().election().archiveNeed());
     }
 }

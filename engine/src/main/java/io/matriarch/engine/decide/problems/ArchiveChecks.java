@@ -4,7 +4,7 @@ import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.port.ArchiveGap;
 import java.util.Optional;
 
-/** Reports a WAL archive from which the primary's timeline cannot be restored. */
+/** Reports a WAL archive that does not respond, or cannot restore the primary's timeline. */
 final class ArchiveChecks {
     private ArchiveChecks() {}
 
@@ -18,6 +18,25 @@ final class ArchiveChecks {
                                         .about(name)
                                         .withEvidence(gap.detail())
                                         .withRemedy(remedy(gap, name)));
+    }
+
+    static Finding stalledStandby(String name) {
+        return Finding.of(
+                        ProblemCode.ARCHIVE_NOT_RESPONDING,
+                        "the WAL archive responds to %s slowly or not at all".formatted(name))
+                .withRemedy(
+                        "repair the backup repository or the connection to it; outside maintenance mode, %s meanwhile uses its own WAL and the primary's"
+                                .formatted(name));
+    }
+
+    static Finding stalledPromotion(String name, String skipFile) {
+        return Finding.of(
+                        ProblemCode.ARCHIVE_NOT_RESPONDING,
+                        "the promotion of %s waits for the WAL archive".formatted(name))
+                .critical()
+                .withRemedy(
+                        "repair the backup repository or the connection to it; to promote without the commits that only the archive has, create the file \"%s\" on %s"
+                                .formatted(skipFile, name));
     }
 
     private static String summary(ArchiveGap gap) {

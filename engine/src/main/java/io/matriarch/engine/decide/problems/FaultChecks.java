@@ -43,6 +43,9 @@ final class FaultChecks {
                             "have the blocking session end its transaction, or terminate that session, which rolls its transaction back");
             case LOCK_OF_PREPARED_TRANSACTION -> preparedTransaction(fault);
             case REPLAY_CONFLICT -> replayConflict(fault);
+            case STALLED_RESTORE_COMMAND -> ArchiveChecks.stalledStandby(name);
+            case PROMOTION_AWAITS_ARCHIVE ->
+                    ArchiveChecks.stalledPromotion(name, fault.fix().orElseThrow());
             case OLD_TRANSACTION_IDS -> wraparound();
             case EXPIRED_PASSWORD -> expiredPassword(fault);
             case EXPIRING_CERTIFICATE -> renewal(ProblemCode.CERTIFICATE_EXPIRING, "expires soon");

@@ -18,6 +18,7 @@ record OutageCauses(Situation s, List<Finding> own) {
             List.of(
                     ProblemCode.SHUTDOWN_BLOCKED,
                     ProblemCode.LOGINS_FAILING,
+                    ProblemCode.ARCHIVE_NOT_RESPONDING,
                     ProblemCode.AUTHENTICATION_FAILED,
                     ProblemCode.POSTGRES_DOWN,
                     ProblemCode.POSTGRES_NOT_RESPONDING,

@@ -10,6 +10,7 @@ import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Reason;
+import io.matriarch.engine.port.ArchiveNeed;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.util.List;
@@ -56,14 +57,21 @@ public final class Candidacy {
      * @return empty if the standby may be promoted
      */
     public static Optional<Move> forHeldLease(Situation s, Function<Reason, Move> release) {
-        // A switchover to another member is carried out after the promotion.
-        Candidacy candidacy =
-                new Candidacy(
-                        s,
-                        dueRequest(s).filter(r -> r.isTarget(s.me().name(), s.me().placement())));
+        Candidacy candidacy = new Candidacy(s, ownRequest(s));
         return candidacy
                 .ask()
                 .or(() -> candidacy.lockDelay().or(candidacy::objection).map(release));
+    }
+
+    /** The memory after {@link #forHeldLease} has had no objection. */
+    public static Memory afterHeldLease(Situation s) {
+        ArchiveNeed archive = Election.archiveNeed(Ballots.of(s, ownRequest(s)));
+        return s.memory().withElection(it -> it.withArchiveNeed(archive));
+    }
+
+    /** A switchover to another member is carried out after the promotion. */
+    private static Optional<FailoverRequest> ownRequest(Situation s) {
+        return dueRequest(s).filter(r -> r.isTarget(s.me().name(), s.me().placement()));
     }
 
     /** A scheduled switchover counts from one loop before its time, because clocks differ. */
@@ -173,7 +181,7 @@ public final class Candidacy {
         Ballot ballot = Ballots.of(s, request);
         Verdict verdict = Election.decide(ballot);
         if (verdict instanceof Verdict.Lead lead) {
-            return acquire(lead);
+            return acquire(lead, Election.archiveNeed(ballot));
         }
         if (verdict instanceof Verdict.CatchUp catchUp) {
             Move fetching = fetch(catchUp.source());
@@ -192,7 +200,7 @@ public final class Candidacy {
                 : move;
     }
 
-    private Move acquire(Verdict.Lead lead) {
+    private Move acquire(Verdict.Lead lead, ArchiveNeed archive) {
         String loss =
                 lead.leftBehind()
                         .map(
@@ -212,6 +220,7 @@ public final class Candidacy {
                         .withActions(it -> it.withRetriedPromotionAt(retriedAt))
                         .withSynchrony(s.memory().synchrony().judgedBy(s.cluster().sync()))
                         .withTerms(it -> it.withElectedAfter(s.term()))
+                        .withElection(it -> it.withArchiveNeed(archive))
                         .withActions(it -> it.withFailedPromotion(Optional.empty()));
         return Move.say(s, "trying to acquire the leader lease" + loss)
                 .then(new Effect.Acquire())

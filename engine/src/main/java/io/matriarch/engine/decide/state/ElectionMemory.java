@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.state;
 
+import io.matriarch.engine.port.ArchiveNeed;
 import java.util.Map;
 
 /**
@@ -10,35 +11,47 @@ import java.util.Map;
  * @param vacancy the time without a leader
  * @param leaseWatch evidence that another member's lease ended early
  * @param arrivals WAL that still arrives from the last leader
+ * @param archiveNeed what only the WAL archive can have, by the last election that this member won
  */
 public record ElectionMemory(
         boolean wasPrimary,
         Map<String, Long> primaries,
         Vacancy vacancy,
         LeaseWatch leaseWatch,
-        Arrivals arrivals) {
+        Arrivals arrivals,
+        ArchiveNeed archiveNeed) {
 
     /** The state of a daemon that has just started. */
     public static final ElectionMemory START =
-            new ElectionMemory(false, Map.of(), Vacancy.NONE, LeaseWatch.START, Arrivals.NONE);
+            new ElectionMemory(
+                    false,
+                    Map.of(),
+                    Vacancy.NONE,
+                    LeaseWatch.START,
+                    Arrivals.NONE,
+                    ArchiveNeed.ANY_COMMIT);
 
     public ElectionMemory {
         primaries = Map.copyOf(primaries);
     }
 
     public ElectionMemory withWasPrimary(boolean value) {
-        return new ElectionMemory(value, primaries, vacancy, leaseWatch, arrivals);
+        return new ElectionMemory(value, primaries, vacancy, leaseWatch, arrivals, archiveNeed);
     }
 
     public ElectionMemory withVacancy(Vacancy value) {
-        return new ElectionMemory(wasPrimary, primaries, value, leaseWatch, arrivals);
+        return new ElectionMemory(wasPrimary, primaries, value, leaseWatch, arrivals, archiveNeed);
     }
 
     public ElectionMemory withLeaseWatch(LeaseWatch value) {
-        return new ElectionMemory(wasPrimary, primaries, vacancy, value, arrivals);
+        return new ElectionMemory(wasPrimary, primaries, vacancy, value, arrivals, archiveNeed);
     }
 
     public ElectionMemory withArrivals(Arrivals value) {
-        return new ElectionMemory(wasPrimary, primaries, vacancy, leaseWatch, value);
+        return new ElectionMemory(wasPrimary, primaries, vacancy, leaseWatch, value, archiveNeed);
+    }
+
+    public ElectionMemory withArchiveNeed(ArchiveNeed value) {
+        return new ElectionMemory(wasPrimary, primaries, vacancy, leaseWatch, arrivals, value);
     }
 }

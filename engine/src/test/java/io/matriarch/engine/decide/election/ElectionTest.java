@@ -20,6 +20,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.port.ArchiveNeed;
 import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.List;
@@ -366,6 +367,37 @@ class ElectionTest {
     })
     void decides(String description, BallotBuilder ballot, Verdict expected) {
         assertThat(Election.decide(ballot.build())).isEqualTo(expected);
+    }
+
+    static Stream<Arguments> archiveNeed() {
+        SyncState onlyA = sync("c", 0, "a");
+        return Stream.of(
+                arguments("asynchronous", of(A), ArchiveNeed.ASYNCHRONOUS_COMMITS),
+                arguments(
+                        "the listed standby", of(A).key(onlyA), ArchiveNeed.UNACKNOWLEDGED_COMMITS),
+                arguments(
+                        "no standby was listed",
+                        of(A).key(sync("a", 0)),
+                        ArchiveNeed.ASYNCHRONOUS_COMMITS),
+                arguments(
+                        "the final position",
+                        of(A).key(onlyA).finalPosition(1000),
+                        ArchiveNeed.NONE),
+                arguments(
+                        "below the final position",
+                        of(A).key(onlyA).finalPosition(1001),
+                        ArchiveNeed.UNACKNOWLEDGED_COMMITS),
+                arguments(
+                        "a manual failover",
+                        of(A).key(onlyA).request(null, "a"),
+                        ArchiveNeed.ANY_COMMIT),
+                arguments("a standby cluster", of(A).standbyCluster(), ArchiveNeed.ANY_COMMIT));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource
+    void archiveNeed(String description, BallotBuilder ballot, ArchiveNeed expected) {
+        assertThat(Election.archiveNeed(ballot.build())).isEqualTo(expected);
     }
 
     private static Verdict defer(Contender to, Preference preference) {

@@ -647,6 +647,14 @@ class ProblemChecksTest {
                         "warning sessions_blocked",
                         "COMMIT PREPARED"),
                 fault(Fault.Kind.REPLAY_CONFLICT, "warning replay_blocked", "FIX"),
+                fault(
+                        Fault.Kind.STALLED_RESTORE_COMMAND,
+                        "warning archive_not_responding",
+                        "repair the backup repository"),
+                fault(
+                        Fault.Kind.PROMOTION_AWAITS_ARCHIVE,
+                        "critical archive_not_responding",
+                        "create the file \"FIX"),
                 fault(Fault.Kind.OLD_TRANSACTION_IDS, "critical wraparound_near", "VACUUM"),
                 fault(Fault.Kind.EXPIRED_PASSWORD, "warning password_expired", "FIX"),
                 fault(

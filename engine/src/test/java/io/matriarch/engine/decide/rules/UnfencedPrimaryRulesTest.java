@@ -79,7 +79,8 @@ class UnfencedPrimaryRulesTest {
                         primaries,
                         start.vacancy(),
                         LeaseWatch.freeSince(OptionalLong.of(secondsAgo(100))),
-                        start.arrivals());
+                        start.arrivals(),
+                        start.archiveNeed());
         return member().knowing(term(3, "b"))
                 .remembering(Memory.START.withElection(any -> election))
                 .optime(1000)

@@ -1,0 +1,33 @@
+package io.matriarch.postgres.server;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Marks a primary that was promoted while the WAL archive did not respond. The archive may already
+ * have a timeline with the same number, and most tools would overwrite its history file. So the
+ * primary archives nothing until the daemon has checked that.
+ */
+public final class ArchiveHold {
+    /** In pg_wal. pg_rewind does not copy a directory with this prefix. */
+    public static final String DIRECTORY = "pgsql_tmp_matriarch_backfill";
+
+    private static final String FILE = "pg_wal/" + DIRECTORY + "/unchecked";
+
+    /** For {@code archive_command}. The archiver takes no segment while a history file waits. */
+    public static final String PREFIX =
+            "case %f in *.history) test -e "
+                    + FILE
+                    + " && echo the WAL archive did not respond at the promotion and has not been"
+                    + " checked for this timeline yet >&2 && exit 1;; esac; ";
+
+    private ArchiveHold() {}
+
+    public static Path file(Installation installation) {
+        return installation.dataPath().resolve(FILE);
+    }
+
+    public static boolean isHeld(Installation installation) {
+        return Files.exists(file(installation));
+    }
+}
