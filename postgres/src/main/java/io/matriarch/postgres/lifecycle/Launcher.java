@@ -4,6 +4,7 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LogRelay;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
 import java.io.BufferedReader;
@@ -114,7 +115,7 @@ public final class Launcher {
         environment.putAll(Commands.forPostmaster());
         environment.putAll(memberFiles.passwords().serverEnvironment());
         ProcessBuilder builder = installation.get().commands().builder(all, environment);
-        builder.redirectError(installation.get().setup().serverOutput());
+        LogRelay.redirect(builder, installation.get().setup());
         return builder.start();
     }
 

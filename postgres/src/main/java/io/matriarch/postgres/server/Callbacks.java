@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.model.Role;
+import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -79,6 +80,10 @@ public final class Callbacks {
         try {
             ProcessBuilder builder = installation.get().commands().builder(words, Map.of());
             builder.inheritIO();
+            // Without the relay, a missing program is reported below.
+            if (Commands.missing(words.get(0)).isEmpty()) {
+                LogRelay.redirect(builder, installation.get().setup());
+            }
             builder.redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")));
             Optional<Process> started = Optional.of(builder.start());
             if (reload) {
