@@ -44,9 +44,14 @@ final class ShutdownBlockers {
     private static final Logger log = LoggerFactory.getLogger(ShutdownBlockers.class);
 
     private static final Duration INTERVAL = Duration.ofMillis(250);
-    private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    /** For a replication client that had stalled before the shutdown. */
+    /** For a backend or a logical consumer. The cluster has no primary meanwhile. */
+    private static final Duration LIMIT = Duration.ofSeconds(2);
+
+    /** For a client that may be a standby, which needs the shutdown checkpoint. */
+    private static final Duration STANDBY_LIMIT = Duration.ofSeconds(5);
+
+    /** For a logical consumer that had stalled before the shutdown, and for a login. */
     private static final Duration STALLED_LIMIT = Duration.ofSeconds(1);
 
     /** For one segment, which may be uploaded over a slow network. */
@@ -269,9 +274,11 @@ final class ShutdownBlockers {
         if (child.kind() == Kind.ARCHIVER) {
             return ARCHIVER_LIMIT;
         }
-        return client(child).filter(Client::stalled).isPresent() && isLogical(child)
-                ? STALLED_LIMIT
-                : LIMIT;
+        if (child.kind() == Kind.WAL_SENDER && client(child).filter(Client::logical).isEmpty()) {
+            return STANDBY_LIMIT;
+        }
+        boolean stalled = client(child).filter(Client::stalled).isPresent();
+        return stalled || child.title().endsWith(" authentication") ? STALLED_LIMIT : LIMIT;
     }
 
     private Duration waited(ServerProcess process, long now) {

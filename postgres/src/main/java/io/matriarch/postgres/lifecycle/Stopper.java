@@ -85,8 +85,21 @@ public final class Stopper {
             killer.killAll(); // orphans of a dead postmaster
             return ended();
         }
+        try (ArchiveCleanup cleanup = new ArchiveCleanup(postmaster.get())) {
+            cleanup.watch();
+            return stop(postmaster.get(), mode, checkpointFirst, budget, progress, cancellation);
+        }
+    }
+
+    private ActionResult stop(
+            ServerProcess postmaster,
+            StopMode mode,
+            boolean checkpointFirst,
+            Optional<Duration> budget,
+            Consumer<ActionProgress> progress,
+            Cancellation cancellation) {
         boolean starting = lifecycle.state().isStarting();
-        ShutdownBlockers blockers = new ShutdownBlockers(installation, lifecycle, postmaster.get());
+        ShutdownBlockers blockers = new ShutdownBlockers(installation, lifecycle, postmaster);
         lastBlockers = Optional.of(blockers);
         Consumer<ActionProgress> onCleanShutdown = progress;
         if (checkpointFirst && mode == StopMode.FAST && !starting) {

@@ -141,6 +141,7 @@ class ShutdownBlockersTest {
         stopsCleanly();
         assertThat(copy.get(STOP_SECONDS, TimeUnit.SECONDS)).isNotEmpty();
         assertTerminatedOnly("COPY");
+        assertThat(log.lines()).anyMatch(line -> line.endsWith("blocked the shutdown for 2 s"));
     }
 
     @Test
