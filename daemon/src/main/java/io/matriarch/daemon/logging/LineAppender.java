@@ -33,6 +33,10 @@ final class LineAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return layout.doLayout(event).getBytes(StandardCharsets.UTF_8);
     }
 
+    Duration blockedFor() {
+        return outlet.blockedFor();
+    }
+
     void drain(Duration atMost) {
         outlet.drain(atMost);
     }

@@ -75,6 +75,9 @@ public final class Logs {
     /** The former log has this long until the next one takes its place; it writes on by itself. */
     private static final Duration SWITCH = Duration.ofSeconds(1);
 
+    /** A log that has blocked for this long is reported as a problem. */
+    private static final Duration STALL = Duration.ofSeconds(10);
+
     /** The settings in effect; empty until they have been read from the configuration. */
     private static volatile Optional<LogConfig> configured = Optional.empty();
 
@@ -108,16 +111,41 @@ public final class Logs {
 
     /** Brings out what was said until now, if that takes no longer than {@link #LAST_LINES}. */
     public static void drain() {
+        appenders().forEach(appender -> appender.drain(LAST_LINES));
+        StandardStreams.drain(LAST_LINES);
+    }
+
+    /** Names the destination of the log, if it has not accepted a line for {@link #STALL}. */
+    public static Optional<String> stall() {
+        if (appenders().stream().allMatch(it -> it.blockedFor().compareTo(STALL) < 0)) {
+            return Optional.empty();
+        }
+        String destination =
+                configured
+                        .flatMap(LogConfig::directory)
+                        .map(directory -> "the log directory \"" + directory + "\"")
+                        .orElseGet(() -> isJournal() ? "journald" : "the reader of standard error");
+        return Optional.of(
+                "%s has accepted no line of the daemon for more than %d s"
+                        .formatted(destination, STALL.toSeconds()));
+    }
+
+    private static List<LineAppender> appenders() {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        List<LineAppender> all = new java.util.ArrayList<>();
         context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
                 .iteratorForAppenders()
                 .forEachRemaining(
                         appender -> {
                             if (appender instanceof LineAppender lines) {
-                                lines.drain(LAST_LINES);
+                                all.add(lines);
                             }
                         });
-        StandardStreams.drain(LAST_LINES);
+        return all;
+    }
+
+    private static boolean isJournal() {
+        return JournalLayout.isJournal(Path.of("/proc/self/fd/2"), System.getenv("JOURNAL_STREAM"));
     }
 
     /** Takes the place of whatever was set up before. */
@@ -187,11 +215,8 @@ public final class Logs {
             LogConfig config, Layout<ILoggingEvent> layout, Function<String, byte[]> voice) {
         StandardStreams.ERROR.speakBy(voice);
         StandardStreams.ERROR.holdAtMost(config.mostWaiting());
-        boolean journal =
-                JournalLayout.isJournal(
-                        Path.of("/proc/self/fd/2"), System.getenv("JOURNAL_STREAM"));
         return new LineAppender(
-                journal ? new JournalLayout(layout) : layout,
+                isJournal() ? new JournalLayout(layout) : layout,
                 StandardStreams.ERROR,
                 () -> StandardStreams.ERROR.drain(SWITCH));
     }

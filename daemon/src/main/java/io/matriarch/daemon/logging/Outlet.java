@@ -4,6 +4,7 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -55,6 +56,9 @@ final class Outlet {
     private volatile Function<String, byte[]> voice;
     private volatile int mostWaiting = Integer.MAX_VALUE;
 
+    /** When the write that is in progress began. */
+    private volatile OptionalLong writingSince = OptionalLong.empty();
+
     /** Of the writing thread: lines that the sink refused, and why. */
     private long refused;
 
@@ -90,6 +94,12 @@ final class Outlet {
             return;
         }
         add(new Line(text, lost.getAndSet(0), () -> {}));
+    }
+
+    /** How long the sink has blocked the current line; zero if no line is being written. */
+    Duration blockedFor() {
+        OptionalLong since = writingSince;
+        return Duration.ofNanos(since.isPresent() ? System.nanoTime() - since.getAsLong() : 0);
     }
 
     private void add(Line line) {
@@ -150,6 +160,7 @@ final class Outlet {
         try {
             while (!closed) {
                 Line line = waiting.take();
+                writingSince = OptionalLong.of(System.nanoTime());
                 try {
                     write(line);
                 } catch (RuntimeException | Error e) {
@@ -157,6 +168,7 @@ final class Outlet {
                     refused++;
                     why = ErrorText.of(e);
                 }
+                writingSince = OptionalLong.empty();
                 used.addAndGet(-line.cost());
                 line.then().run();
             }

@@ -47,6 +47,22 @@ class OutletTest {
     }
 
     @Test
+    void aBlockedSinkIsNoticedUntilItWritesAgain() throws InterruptedException {
+        Semaphore reader = new Semaphore(0);
+        Outlet outlet = readBy(reader);
+        assertThat(outlet.blockedFor()).isZero();
+        outlet.put(bytes("line"));
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        while (!reader.hasQueuedThreads() && System.nanoTime() - deadline < 0) {
+            Thread.sleep(1);
+        }
+        assertThat(outlet.blockedFor()).isPositive();
+        reader.release();
+        assertThat(outlet.drain(LIMIT)).isTrue();
+        assertThat(outlet.blockedFor()).isZero();
+    }
+
+    @Test
     void noMoreLinesWaitThanAreAllowed() {
         Semaphore reader = new Semaphore(0);
         Outlet outlet = readBy(reader);
