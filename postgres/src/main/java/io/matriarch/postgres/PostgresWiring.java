@@ -62,6 +62,7 @@ import io.matriarch.postgres.server.FailsafeNotes;
 import io.matriarch.postgres.server.FormerMembersFile;
 import io.matriarch.postgres.server.LeaseNote;
 import io.matriarch.postgres.server.LocalPostgresSetup;
+import io.matriarch.postgres.server.LogRelay;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.OwnDatabase;
 import io.matriarch.postgres.server.ParameterOverrides;
@@ -344,6 +345,7 @@ final class PostgresWiring {
                         callbacks);
         RoutineDuties duties =
                 new RoutineDuties(
+                        tracker,
                         lifecycle,
                         observations,
                         heartbeat,
@@ -361,6 +363,7 @@ final class PostgresWiring {
                                         slotExecutor
                                                 .fault()
                                                 .filter(any -> lifecycle.role() == Role.PRIMARY),
+                                        promoter.slowScript(),
                                         applier.fault())
                                 .flatMap(Optional::stream)
                                 .toList();
@@ -492,6 +495,11 @@ final class PostgresWiring {
             fencingPort.guardInherited();
         }
         version.warn();
+        tracker.lastSeen()
+                .ifPresent(
+                        server ->
+                                io.execute(
+                                        () -> LogRelay.protectRunning(installation.get(), server)));
         unarchived.archiveInBackground();
         new Watcher(installation, tracker, exits, wakeLoop, lanes.timer()).start();
         lanes.fence().execute(fencing::rehearse);

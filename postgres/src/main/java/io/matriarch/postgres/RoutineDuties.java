@@ -4,6 +4,7 @@ import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.conf.ReservedSpace;
+import io.matriarch.postgres.lifecycle.ArchiveCleanup;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.os.ServerProcess;
@@ -12,6 +13,7 @@ import io.matriarch.postgres.replication.StandbyRepair;
 import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.OwnDatabase;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.slots.SlotMaintenance;
 import java.sql.SQLException;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Optional;
 
 /** Lists the work after each cycle of the HA loop. */
 record RoutineDuties(
+        PostmasterTracker tracker,
         LifecycleView lifecycle,
         Observations observations,
         Heartbeat heartbeat,
@@ -69,6 +72,12 @@ record RoutineDuties(
                         "the check for pending restarts",
                         "check for parameters that need a restart",
                         cycle -> configuration.readPendingRestart()),
+                // A restartpoint that outlasts the promotion still starts this command.
+                new Duty(
+                        "the check for archive_cleanup_command",
+                        "check for archive_cleanup_command",
+                        cycle -> status().filter(it -> !it.inRecovery()).isPresent(),
+                        cycle -> tracker.lastSeen().ifPresent(ArchiveCleanup::kill)),
                 new Duty(
                         "the repair of a stalled standby",
                         "check or repair a stalled standby",

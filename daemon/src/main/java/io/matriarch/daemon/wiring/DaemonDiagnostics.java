@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.daemon.logging.Logs;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.DcsDiagnosis;
@@ -88,6 +89,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
                 .ifPresent(error -> faults.add(Fault.of(Fault.Kind.MEMBER_FILE, error)));
         member.configError()
                 .ifPresent(error -> faults.add(Fault.of(Fault.Kind.DYNAMIC_CONFIG, error)));
+        Logs.stall().ifPresent(stall -> faults.add(Fault.of(Fault.Kind.STALLED_LOG, stall)));
         postgres.diagnose(raftDirectory, server -> to.accept(server.plus(faults)));
     }
 

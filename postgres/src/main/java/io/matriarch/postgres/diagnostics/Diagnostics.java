@@ -74,6 +74,9 @@ public final class Diagnostics {
     private final BackgroundCheck<Optional<ArchiverFailure>> archiver;
     private final BackgroundCheck<Optional<ShutdownBlocker>> shutdown;
     private final BackgroundCheck<List<Disk>> disks;
+    private final PostmasterTracker tracker;
+    private final DependencyWaits dependencyWaits = new DependencyWaits();
+    private final BackgroundCheck<List<Fault>> waits;
     private final DiscardedWal discardedWal;
     private final BackgroundCheck<List<DiscardedCommits>> discarded;
     private CompletableFuture<LocalState> observation = CompletableFuture.completedFuture(null);
@@ -115,6 +118,8 @@ public final class Diagnostics {
         this.archiver = new BackgroundCheck<>("the archiver", Optional.empty(), threads);
         this.shutdown = new BackgroundCheck<>("the shutdown", Optional.empty(), threads);
         this.disks = new BackgroundCheck<>("the free disk space", List.of(), threads);
+        this.tracker = tracker;
+        this.waits = new BackgroundCheck<>("what PostgreSQL waits for", List.of(), threads);
         this.discardedWal = discardedWal;
         this.discarded = new BackgroundCheck<>("the discarded commits", List.of(), threads);
     }
@@ -198,6 +203,7 @@ public final class Diagnostics {
                                         : Optional.empty()),
                 archiver.start(() -> archiverCheck.run(activity)),
                 faults.start(() -> faultCheck.run(state.flatMap(LocalState::status))),
+                waits.start(() -> dependencyWaits.run(tracker.lastSeen(), System.nanoTime())),
                 shutdown.start(stopper::blocker),
                 rewind.start(() -> rewindCheck.run(activity.isPresent())),
                 discarded.start(() -> discardedWal.refresh(replayed)),
@@ -214,21 +220,22 @@ public final class Diagnostics {
         boolean running = state.filter(LocalState::postmasterAlive).isPresent();
         Optional<SQLException> login = heartbeat.loginError().filter(error -> running);
         return new ServerDiagnostics(
-                login.filter(SqlErrors::loginRejected).map(SqlErrors::text),
-                startErrors.update(
-                        lifecycle.state(), lifecycle.status().problem(), System.nanoTime()),
-                heartbeat.queryError(),
-                commitProbe.error(),
-                replication.result(),
-                activity().filter(Activity::replayDelayed).isPresent(),
-                archiver.result(),
-                gap,
-                activity().flatMap(commitWaits::update),
-                shutdown.result(),
-                guardian.unprotected().map(SqlErrors::oneLine),
-                disks.result(),
-                discarded.result(),
-                login.flatMap(FaultCheck::ofLogin).map(List::of).orElseGet(this::faults));
+                        login.filter(SqlErrors::loginRejected).map(SqlErrors::text),
+                        startErrors.update(
+                                lifecycle.state(), lifecycle.status().problem(), System.nanoTime()),
+                        heartbeat.queryError(),
+                        commitProbe.error(),
+                        replication.result(),
+                        activity().filter(Activity::replayDelayed).isPresent(),
+                        archiver.result(),
+                        gap,
+                        activity().flatMap(commitWaits::update),
+                        shutdown.result(),
+                        guardian.unprotected().map(SqlErrors::oneLine),
+                        disks.result(),
+                        discarded.result(),
+                        login.flatMap(FaultCheck::ofLogin).map(List::of).orElseGet(this::faults))
+                .plus(waits.result());
     }
 
     /** Omits rejected logins if another problem has their cause. */

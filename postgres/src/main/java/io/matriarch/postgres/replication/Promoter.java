@@ -3,11 +3,13 @@ package io.matriarch.postgres.replication;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.replication.BlockedReplay;
 import io.matriarch.postgres.archive.ArchiveBackfill;
 import io.matriarch.postgres.archive.BackfillFiles;
 import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.lifecycle.ArchiveCleanup;
 import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class Promoter {
     private static final Logger log = LoggerFactory.getLogger(Promoter.class);
     private static final Duration SCRIPT_LIMIT = Duration.ofDays(1);
+    private static final Duration SLOW_SCRIPT = Duration.ofSeconds(5);
 
     /** For the end of a server whose promotion is given up; most of it is for an orderly one. */
     private static final Duration END = Duration.ofSeconds(1);
@@ -56,6 +59,7 @@ public final class Promoter {
     private final TimelinePlaceholders placeholders;
     private final TimelineSkipper skipper;
     private final ReplayBlockers blockers;
+    private volatile Optional<Long> scriptStartedAt = Optional.empty();
 
     /**
      * Also takes back the request of an earlier daemon. A server that may have heard it counts as
@@ -154,6 +158,7 @@ public final class Promoter {
             return new ActionResult.Cancelled();
         }
         boolean told = request.tell(postmaster.get());
+        ArchiveCleanup.kill(postmaster.get());
         progress.accept(new ActionProgress.Promoted());
         try (ReplayBlockers.Watch watch = blockers.watch(BlockedReplay.GRACE)) {
             return awaitProduction(postmaster.get(), told, watch, cancellation);
@@ -181,6 +186,7 @@ public final class Promoter {
         if (installation.get().config().prePromote().isEmpty()) {
             return Optional.empty();
         }
+        scriptStartedAt = Optional.of(System.nanoTime());
         try {
             Commands.Result result =
                     installation
@@ -197,7 +203,18 @@ public final class Promoter {
                     : Optional.of("pre_promote script failed with exit code " + result.code());
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of("could not run pre_promote script: " + ErrorText.of(e));
+        } finally {
+            scriptStartedAt = Optional.empty();
         }
+    }
+
+    /** A pre_promote script that has run for some time. Any thread may call this. */
+    public Optional<Fault> slowScript() {
+        return scriptStartedAt
+                .map(start -> Duration.ofNanos(System.nanoTime() - start).toSeconds())
+                .filter(seconds -> seconds >= SLOW_SCRIPT.toSeconds())
+                .map(seconds -> "postgresql.pre_promote has run for " + seconds + " s")
+                .map(evidence -> Fault.of(Fault.Kind.HANGING_PRE_PROMOTE, evidence));
     }
 
     private ActionResult awaitProduction(

@@ -58,6 +58,12 @@ final class FaultChecks {
             case MEMBER_FILE -> memberFile();
             case DYNAMIC_CONFIG -> dynamicConfig();
             case FAILING_DUTY -> failingDuty();
+            case BLOCKED_LOG_WRITE -> DependencyChecks.blockedLogWrite(name).criticalIf(s.named());
+            case STALLED_LOG -> DependencyChecks.stalledLog(name);
+            case BLOCKED_LOGIN -> DependencyChecks.blockedLogin(name).criticalIf(s.named());
+            case HANGING_PRE_PROMOTE -> DependencyChecks.hangingPrePromote(name);
+            case HANGING_RECOVERY_END -> DependencyChecks.hangingRecoveryEnd(name);
+            case HANGING_COMMAND -> DependencyChecks.hangingCommand(name).criticalIf(s.named());
             case MISSING_VIRTUAL_IP -> VirtualIpChecks.missing(name);
             case MISPLACED_VIRTUAL_IP -> VirtualIpChecks.misplaced(name);
             case STOPPED_VIRTUAL_IP_SERVICE -> VirtualIpChecks.serviceDown(name);

@@ -17,6 +17,9 @@ record OutageCauses(Situation s, List<Finding> own) {
     private static final List<ProblemCode> CODES =
             List.of(
                     ProblemCode.SHUTDOWN_BLOCKED,
+                    ProblemCode.LOG_BLOCKED,
+                    ProblemCode.COMMAND_HANGING,
+                    ProblemCode.LOGINS_BLOCKED,
                     ProblemCode.LOGINS_FAILING,
                     ProblemCode.AUTHENTICATION_FAILED,
                     ProblemCode.POSTGRES_DOWN,
@@ -40,6 +43,11 @@ record OutageCauses(Situation s, List<Finding> own) {
                         own.stream().map(finding -> finding.toProblem(s.wall())),
                         Problems.ofOtherMembers(s).stream())
                 .filter(problem -> CODES.stream().anyMatch(problem::is))
+                // A log that only loses lines causes no outage.
+                .filter(
+                        problem ->
+                                !problem.is(ProblemCode.LOG_BLOCKED)
+                                        || problem.severity() == Problem.Severity.CRITICAL)
                 .filter(problem -> !AvailabilityChecks.isOnlyState(problem.evidence()));
     }
 }

@@ -106,7 +106,7 @@ public final class ProblemTracker {
     private static boolean isCause(Finding finding) {
         return switch (finding.code()) {
             case DIVERGED, WAL_GONE, AUTHENTICATION_FAILED, SHUTDOWN_BLOCKED -> true;
-            case PRIMARY_CANNOT_COMMIT, POSTGRES_NOT_RESPONDING -> true;
+            case PRIMARY_CANNOT_COMMIT, POSTGRES_NOT_RESPONDING, COMMAND_HANGING -> true;
             default -> false;
         };
     }
