@@ -63,6 +63,7 @@ import io.matriarch.postgres.server.FailsafeNotes;
 import io.matriarch.postgres.server.FormerMembersFile;
 import io.matriarch.postgres.server.LeaseNote;
 import io.matriarch.postgres.server.LocalPostgresSetup;
+import io.matriarch.postgres.server.LogRelay;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.OwnDatabase;
 import io.matriarch.postgres.server.ParameterOverrides;
@@ -333,6 +334,7 @@ final class PostgresWiring {
                         callbacks);
         RoutineDuties duties =
                 new RoutineDuties(
+                        tracker,
                         lifecycle,
                         observations,
                         heartbeat,
@@ -387,6 +389,7 @@ final class PostgresWiring {
                                                 .fault()
                                                 .filter(any -> lifecycle.role() == Role.PRIMARY),
                                         restoreCommand.fault(),
+                                        promoter.slowScript(),
                                         applier.fault())
                                 .flatMap(Optional::stream)
                                 .toList();
@@ -500,6 +503,11 @@ final class PostgresWiring {
         }
         version.warn();
         io.execute(restoreCommand::run);
+        tracker.lastSeen()
+                .ifPresent(
+                        server ->
+                                io.execute(
+                                        () -> LogRelay.protectRunning(installation.get(), server)));
         unarchived.archiveInBackground();
         new Watcher(installation, tracker, exits, wakeLoop, lanes.timer()).start();
         lanes.fence().execute(fencing::rehearse);

@@ -17,6 +17,9 @@ record OutageCauses(Situation s, List<Finding> own) {
     private static final List<ProblemCode> CODES =
             List.of(
                     ProblemCode.SHUTDOWN_BLOCKED,
+                    ProblemCode.LOG_BLOCKED,
+                    ProblemCode.COMMAND_HANGING,
+                    ProblemCode.LOGINS_BLOCKED,
                     ProblemCode.LOGINS_FAILING,
                     ProblemCode.ARCHIVE_NOT_RESPONDING,
                     ProblemCode.AUTHENTICATION_FAILED,
@@ -41,6 +44,11 @@ record OutageCauses(Situation s, List<Finding> own) {
                         own.stream().map(finding -> finding.toProblem(s.wall())),
                         Problems.ofOtherMembers(s).stream())
                 .filter(problem -> CODES.stream().anyMatch(problem::is))
+                // A log that only loses lines causes no outage.
+                .filter(
+                        problem ->
+                                !problem.is(ProblemCode.LOG_BLOCKED)
+                                        || problem.severity() == Problem.Severity.CRITICAL)
                 .filter(problem -> !AvailabilityChecks.isOnlyState(problem.evidence()));
     }
 }
