@@ -59,6 +59,9 @@ final class ServerConfiguration {
     /** A server whose pending restarts are unknown until its next reload. */
     private Optional<ServerProcess> unreloaded;
 
+    /** The files have changed or a reload was requested, and no SIGHUP has been sent since. */
+    private boolean signalDue;
+
     private boolean writable;
     private Optional<FileInputs> loaded = Optional.empty();
     private Map<String, Object> cached = Map.of();
@@ -131,11 +134,12 @@ final class ServerConfiguration {
         }
         boolean requested = reloadDue.getAndSet(false);
         ConfigFiles.Written written = reloader.write();
-        if (written.changed() || requested) {
+        if (written.changed() || requested || signalDue) {
             LOG.info("Reloading PostgreSQL configuration.");
             unreloaded = tracker.postmaster();
             loaded = Optional.empty();
-            if (reloader.signal() && (written.changed() || written.failure().isEmpty())) {
+            if (checkSent(reloader.signal())
+                    && (written.changed() || written.failure().isEmpty())) {
                 callbacks.call(Callbacks.Event.ON_RELOAD, lifecycle.role());
             }
         }
@@ -163,9 +167,11 @@ final class ServerConfiguration {
         if (forced || fetchEnded || !loaded.equals(Optional.of(inputs))) {
             loaded = Optional.empty();
             ConfigFiles.Written written = reloader.write();
-            boolean changed = written.changed() || forced && written.failure().isEmpty();
+            boolean changed =
+                    written.changed() || signalDue || forced && written.failure().isEmpty();
             boolean reloaded =
-                    (changed || forced || inputs.server().equals(unreloaded)) && reloader.reload();
+                    (changed || forced || inputs.server().equals(unreloaded))
+                            && checkSent(reloader.reload());
             unreloaded = Optional.empty();
             if (reloaded && changed) {
                 callbacks.call(Callbacks.Event.ON_RELOAD, lifecycle.role());
@@ -174,6 +180,16 @@ final class ServerConfiguration {
             loaded = Optional.of(inputs);
         }
         applied = Optional.of(config.settings().document());
+    }
+
+    /** A server that has exited needs no signal, because its next start reads the files. */
+    private boolean checkSent(boolean sent) throws IOException {
+        signalDue = !sent && tracker.postmaster().isPresent();
+        if (signalDue) {
+            applied = Optional.empty();
+            throw new IOException("could not signal PostgreSQL to reload its configuration");
+        }
+        return sent;
     }
 
     void readPendingRestart() throws SQLException {
