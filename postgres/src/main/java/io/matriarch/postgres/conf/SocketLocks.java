@@ -1,6 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.LosslessText;
+import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
@@ -10,8 +11,10 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,19 +33,9 @@ public final class SocketLocks {
     /** Call this before a start. A failure is only logged, because the start may still succeed. */
     public static void removeStale(Installation installation, PostmasterTracker tracker) {
         ServerProcesses processes = tracker.processes();
-        Path data = installation.dataPath();
         try {
-            Map<String, String> settings = ConfigReader.read(new ConfigPaths(installation).main());
-            settings.putAll(ConfigReader.read(data.resolve("postgresql.auto.conf")));
-            String name = ".s.PGSQL." + installation.configured().listen().port() + ".lock";
-            for (String directory :
-                    settings.getOrDefault("unix_socket_directories", DEFAULT_DIRECTORIES)
-                            .split(",")) {
-                Path lock =
-                        data.resolve(LosslessText.path(directory.strip().replace("\"", "")))
-                                .resolve(name);
-                if (Files.isReadable(lock)
-                        && isStale(LosslessText.read(lock).lines().toList(), processes)) {
+            for (Path lock : existing(installation)) {
+                if (isStale(LosslessText.read(lock).lines().toList(), processes)) {
                     Files.delete(lock);
                     LOG.info("removed the stale lock file \"{}\"", lock);
                 }
@@ -50,6 +43,40 @@ public final class SocketLocks {
         } catch (IOException e) {
             LOG.warn("could not remove stale lock files of Unix sockets: {}", ErrorText.of(e));
         }
+    }
+
+    /** The PID of a running process, such as another postmaster, that has one of the sockets. */
+    public static Optional<Long> holder(Installation installation) throws IOException {
+        for (Path lock : existing(installation)) {
+            Optional<Long> pid =
+                    PostmasterFile.parse(LosslessText.read(lock).lines().toList())
+                            .map(PostmasterFile::pid)
+                            .filter(SocketLocks::isServer);
+            if (pid.isPresent()) {
+                return pid;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** After a reboot, an unrelated process can have the PID. */
+    private static boolean isServer(long pid) {
+        return ProcFs.executable(pid).filter(name -> name.matches("(post|pg).*")).isPresent();
+    }
+
+    private static List<Path> existing(Installation installation) throws IOException {
+        Path data = installation.dataPath();
+        Map<String, String> settings = ConfigReader.read(new ConfigPaths(installation).main());
+        settings.putAll(ConfigReader.read(data.resolve("postgresql.auto.conf")));
+        String name = ".s.PGSQL." + installation.configured().listen().port() + ".lock";
+        List<Path> locks = new ArrayList<>();
+        for (String directory :
+                settings.getOrDefault("unix_socket_directories", DEFAULT_DIRECTORIES).split(",")) {
+            locks.add(
+                    data.resolve(LosslessText.path(directory.strip().replace("\"", "")))
+                            .resolve(name));
+        }
+        return locks.stream().filter(Files::isReadable).toList();
     }
 
     /** The lines are those of postmaster.pid. A crash of the host can leave the file empty. */

@@ -1,7 +1,10 @@
 package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.postgres.conf.SocketLocks;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.PortHolder;
+import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
@@ -50,7 +53,8 @@ final class FailedStart {
                 .or(this::version)
                 .or(this::damage)
                 .or(this::space)
-                .or(this::port);
+                .or(this::port)
+                .or(this::socket);
     }
 
     private Optional<String> owner() {
@@ -158,8 +162,25 @@ final class FailedStart {
                 .findFirst()
                 .map(
                         host ->
-                                "port %d on %s is in use by another process"
-                                        .formatted(listen.port(), host));
+                                "port %d on %s is in use by %s"
+                                        .formatted(
+                                                listen.port(),
+                                                host,
+                                                PortHolder.ofPort(listen.port())));
+    }
+
+    /** A server on another address of this host can still have the same Unix socket. */
+    private Optional<String> socket() {
+        int port = installation.get().config().listen().port();
+        try {
+            return SocketLocks.holder(installation.get())
+                    .map(
+                            pid ->
+                                    "the Unix socket of port %d is in use by %s"
+                                            .formatted(port, PortHolder.ofProcess(pid)));
+        } catch (IOException | ProcFs.Unreadable e) {
+            return unknown("the lock files of the Unix sockets", e);
+        }
     }
 
     /**
@@ -184,7 +205,7 @@ final class FailedStart {
         }
     }
 
-    private static Optional<String> unknown(String what, IOException why) {
+    private static Optional<String> unknown(String what, Exception why) {
         log.info("could not check {} after the failed start: {}", what, ErrorText.of(why));
         return Optional.empty();
     }

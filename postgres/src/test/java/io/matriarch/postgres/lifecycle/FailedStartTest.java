@@ -53,12 +53,32 @@ class FailedStartTest {
             damagedControlFile(a);
             try (ServerSocket busy =
                     new ServerSocket(a.port, 1, InetAddress.getByName("127.0.0.1"))) {
-                isRefused(a, "port " + busy.getLocalPort() + " on 127.0.0.1 is in use");
+                isRefused(
+                        a,
+                        "port " + busy.getLocalPort() + " on 127.0.0.1 is in use",
+                        "process " + ProcessHandle.current().pid() + " (java)");
             }
+            anotherServerOnTheSocket(a);
 
             a.mustRun(START);
             assertThat(a.sql("SELECT * FROM kept")).isEqualTo("7");
             assertThat(a.observe().problem()).isEmpty();
+        }
+    }
+
+    /** Debian's default cluster listens on localhost, so only the Unix sockets collide. */
+    private void anotherServerOnTheSocket(Node node) throws Exception {
+        try (Node other = new Node(base, "other")) {
+            other.bootstrap();
+            Path lock = node.home.resolve(".s.PGSQL." + node.port + ".lock");
+            Files.copy(other.home.resolve(".s.PGSQL." + other.port + ".lock"), lock);
+            Files.setOwner(lock, Files.getOwner(node.data()));
+            isRefused(
+                    node,
+                    "the Unix socket of port " + node.port + " is in use",
+                    "process %d (postgres in %s)"
+                            .formatted(other.postmaster().pid(), other.data()));
+            Files.delete(lock);
         }
     }
 
