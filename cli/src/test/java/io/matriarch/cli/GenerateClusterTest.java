@@ -141,6 +141,18 @@ class GenerateClusterTest {
     }
 
     @Test
+    void md5PasswordsGetRulesThatAcceptThem() throws Exception {
+        Path settings =
+                Files.writeString(
+                        directory.resolve("more.yml"),
+                        "postgresql: {parameters: {password_encryption: md5}}");
+        succeeds(create("a=h1 --settings " + settings));
+        assertThat(read("a/matriarch.yml"))
+                .contains("hostssl all all all md5")
+                .doesNotContainPattern("hostssl .* scram");
+    }
+
+    @Test
     void refusesInvalidSettings() throws Exception {
         Path settings =
                 Files.writeString(directory.resolve("more.yml"), "restapi: {verify_client: maybe}");

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The settings of a new cluster. {@code docs/generated-settings.md} gives the reasons. */
 final class ClusterDefaults {
@@ -106,14 +107,24 @@ final class ClusterDefaults {
                         .map(Object::toString)
                         .orElse(SUPERUSER);
         String superuser = name.equals(SUPERUSER) ? name : '"' + name.replace("\"", "\"\"") + '"';
+        // A rule for SCRAM rejects an MD5 hash, and one for MD5 accepts both.
+        boolean md5 =
+                Stream.of("", "bootstrap.dcs.")
+                        .map(prefix -> prefix + "postgresql.parameters.password_encryption")
+                        .flatMap(
+                                path ->
+                                        NewClusterSettings.valueAt(cluster.settings(), path)
+                                                .stream())
+                        .anyMatch(value -> !value.toString().equalsIgnoreCase(SCRAM));
+        String method = md5 ? "md5" : SCRAM;
         return List.of(
                 "local all all peer",
                 "local replication all peer",
-                "hostssl all,replication %s samehost %s".formatted(superuser, SCRAM),
+                "hostssl all,replication %s samehost %s".formatted(superuser, method),
                 "hostssl all,replication %s all %s clientcert=verify-ca"
-                        .formatted(superuser, SCRAM),
-                "hostssl replication all all " + SCRAM,
-                "hostssl all all all " + SCRAM);
+                        .formatted(superuser, method),
+                "hostssl replication all all " + method,
+                "hostssl all all all " + method);
     }
 
     private static Map<String, Object> login(String username) {

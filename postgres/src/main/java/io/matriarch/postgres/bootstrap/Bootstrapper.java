@@ -48,6 +48,7 @@ public final class Bootstrapper {
     private static final Duration LIMIT = Duration.ofDays(7);
     private static final Duration FIRST_START = Duration.ofMinutes(10);
     private static final int CONNECT_ATTEMPTS = 5;
+    private static final String SCRAM = "scram-sha-256";
 
     private final Supplier<Installation> installation;
     private final ServerLifecycle lifecycle;
@@ -85,8 +86,17 @@ public final class Bootstrapper {
         ActionResult result = attempt(cancellation);
         if (result instanceof ActionResult.Failed failed) {
             lifecycle.reportProblem(failed.reason());
+            new BootstrapErrorFile(installation.get()).write(failed.reason());
         }
         return result;
+    }
+
+    /** Reports the error of the previous daemon's bootstrap, until PostgreSQL is started. */
+    public void reportPreviousFailure() {
+        new BootstrapErrorFile(installation.get())
+                .take()
+                .filter(error -> memberFiles.unfinished().vacant())
+                .ifPresent(lifecycle::reportProblem);
     }
 
     private ActionResult attempt(Cancellation cancellation) {
@@ -206,6 +216,12 @@ public final class Bootstrapper {
         if (password.isPresent()) {
             installation.get().files().writePrivate(passwordFile, password.get() + "\n");
             words.add("--pwfile=" + passwordFile);
+            // The method also determines how initdb hashes the password, and a rule for SCRAM
+            // rejects an MD5 hash. The last option counts, and pg_hba replaces initdb's rules.
+            if (!postgres.pgHba().isEmpty()
+                    && SCRAM.equals(postgres.parameters().get("password_encryption"))) {
+                words.add("--auth-host=" + SCRAM);
+            }
         }
         words.add(postgres.dataDir());
         try {
@@ -270,7 +286,9 @@ public final class Bootstrapper {
         log.info("post_bootstrap: {}", result.output().strip());
         if (!result.ok()) {
             throw new BootstrapFailure(
-                    "post_bootstrap script failed with exit code " + result.code());
+                    "post_bootstrap script failed with exit code "
+                            + result.code()
+                            + (result.output().isBlank() ? "" : ": " + result.lastLine()));
         }
     }
 
