@@ -3,11 +3,13 @@ package io.matriarch.features;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.cli.apply.Apply;
 import io.matriarch.endtoend.Course;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.Ports;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +83,7 @@ class GeneratedClusterTest {
                                             .formatted(lab.binaries().postgres())))
                     .contains("CREATE TABLE");
             awaitCertificate(ports);
+            runsFailingSqlOnce();
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
             assertThat(run("matriarchctl -c demo/matriarchctl.yml reload demo --force"))
                     .contains("Reload request received");
@@ -90,6 +93,28 @@ class GeneratedClusterTest {
             assertThat(run(withoutCa.formatted(ports.get(1))))
                     .contains("from any member", "TLS settings");
         }
+    }
+
+    /** Only a failed login may make host.sh try the next password. */
+    private void runsFailingSqlOnce() throws Exception {
+        try (InputStream script = Apply.class.getResourceAsStream("host.sh")) {
+            Files.copy(script, lab.directory().resolve("host.sh"));
+        }
+        String sql =
+                """
+                good=$(sed -n '/^    superuser:/,$s/^ *password: //p' etc/matriarch.yml | head -n 1)
+                sql() { sh -c '. ./host.sh; main "$@"' sh "$PWD/etc" sql "$1" '%s' "$PWD/data" 127.0.0.1 postgres wrong "$good" "$good"; }
+                """
+                        .formatted(lab.binaries().postgres());
+        for (String failure : List.of("1/0", "pg_terminate_backend(pg_backend_pid())")) {
+            assertThat(run(sql + "! sql 'SELECT lo_create(0); SELECT " + failure + "'"))
+                    .doesNotContain("password authentication");
+        }
+        assertThat(
+                        run(
+                                sql
+                                        + "sql 'SELECT count(*) FROM pg_largeobject_metadata' | sed -n 's/^fact rows //p' | base64 -d"))
+                .isEqualTo("2\n");
     }
 
     /** Waits until PostgreSQL, the REST API and Raft present the installed certificate. */

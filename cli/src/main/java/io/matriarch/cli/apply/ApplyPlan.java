@@ -17,6 +17,9 @@ final class ApplyPlan {
     final Set<String> obstacles = new LinkedHashSet<>();
     final Set<String> warnings = new LinkedHashSet<>();
 
+    /** The warnings that a refusal shows too, because they can explain an outage. */
+    private final Set<String> possibleCauses = new LinkedHashSet<>();
+
     /** Obstacles that {@code --overwrite} removes. */
     final Set<String> edits = new LinkedHashSet<>();
 
@@ -37,6 +40,16 @@ final class ApplyPlan {
 
     void warn(String format, Object... arguments) {
         warnings.add(format.formatted(arguments));
+    }
+
+    /** For what keeps a new member from working, but must not block the upkeep of a cluster. */
+    void refuseIf(boolean refuse, String text) {
+        if (refuse) {
+            obstacles.add(text);
+        } else {
+            warnings.add(text);
+            possibleCauses.add(text);
+        }
     }
 
     void add(Step step) {
@@ -101,6 +114,7 @@ final class ApplyPlan {
         if (!obstacles.isEmpty()) {
             lines.add("Cannot apply cluster.yml to cluster " + cluster + ":");
             obstacles.forEach(obstacle -> lines.add("  - " + obstacle));
+            possibleCauses.forEach(warning -> lines.add("Warning: " + warning));
             return lines;
         }
         changes.forEach(

@@ -14,6 +14,7 @@ import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SyncSites;
@@ -77,7 +78,7 @@ final class ClusterClient implements AutoCloseable {
             ClusterView view = session.current().view();
             ClusterHealth health = ClusterHealth.of(session.api(), view);
             List<String> faults = new ArrayList<>(health.problems(List.of()));
-            insight.problems(view).orElse(List.of()).stream()
+            problems(view).stream()
                     .filter(it -> it.is(ProblemCode.MEMBER_LOGIN_REJECTED))
                     .forEach(it -> faults.add(it.evidence()));
             if (usesRaft && voters.join().isEmpty()) {
@@ -99,6 +100,11 @@ final class ClusterClient implements AutoCloseable {
             return ClusterFacts.unavailable(
                     "could not read the cluster's state: " + ErrorText.of(e));
         }
+    }
+
+    /** Those of {@code explain}; none if no member responds. */
+    List<Problem> problems(ClusterView view) {
+        return insight.problems(view).orElse(List.of());
     }
 
     /**

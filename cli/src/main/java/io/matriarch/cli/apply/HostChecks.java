@@ -17,6 +17,7 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
         HostFacts host = node.host();
         String where = "%s (%s)".formatted(node.name(), host.address());
         host.get(Fact.ERROR).lines().forEach(error -> plan.refuse("%s: %s", where, error));
+        checkStart(node, where);
         if (facts.nodes().stream().filter(it -> it.host().address().equals(host.address())).count()
                 > 1) {
             plan.refuse("several members have the host %s; each needs its own", host.address());
@@ -39,6 +40,24 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
                     "%s is configured for another cluster or CA, or its matriarch.yml is unreadable; check the address, or stop the daemon there and move that file away",
                     where);
         }
+    }
+
+    private void checkStart(Node node, String where) {
+        boolean isNew = !node.stays() || facts.systemId().isEmpty();
+        // With its own address and socket directory, a member can share the port number.
+        boolean defaultSocket =
+                node.wanted().settings().keySet().stream()
+                        .noneMatch(path -> path.endsWith(".unix_socket_directories"));
+        report(node.host().get(Fact.OBSTACLE), where, isNew);
+        report(node.host().get(Fact.PORT_CONFLICT), where, isNew && defaultSocket);
+        report(node.host().get(Fact.WARNING), where, false);
+        if (node.stays() && !node.host().has(Fact.ENABLED)) {
+            show(node, "enable the unit matriarch, so that it starts at boot");
+        }
+    }
+
+    private void report(String lines, String where, boolean refuse) {
+        lines.lines().forEach(line -> plan.refuseIf(refuse, where + ": " + line));
     }
 
     /** Needs the facts of the cluster. */

@@ -17,6 +17,12 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
         UNREACHABLE,
         /** What is missing on the host, one line for each. */
         ERROR,
+        /** Why PostgreSQL cannot run as configured, one line for each. */
+        OBSTACLE,
+        /** The other servers that have the port now, or get it at the next boot. */
+        PORT_CONFLICT,
+        /** What may keep the member from starting at the next boot. */
+        WARNING,
         ENABLED,
         RUNNING,
         /**

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -267,12 +268,7 @@ record StepRunner(
     }
 
     void awaitHealthy(List<Node> nodes) throws InterruptedException {
-        await(
-                view ->
-                        client.problem(
-                                view,
-                                nodes.stream().map(Node::identity).toList(),
-                                facts.cluster().outage().isEmpty()));
+        new HealthWait(this, nodes).run();
     }
 
     ClusterView view() throws InterruptedException {
@@ -284,16 +280,30 @@ record StepRunner(
         return await(ssh.timeout(), obstacle);
     }
 
-    /** Polls until there is no obstacle. The time does not count while a base backup grows. */
     ClusterView await(Duration limit, Function<ClusterView, Optional<String>> obstacle)
+            throws InterruptedException {
+        return await(limit, obstacle, view -> {});
+    }
+
+    /**
+     * Polls until there is no obstacle. The time does not count while a base backup grows.
+     *
+     * @param afterReport gets the view of that poll, if the DCS could be read
+     */
+    ClusterView await(
+            Duration limit,
+            Function<ClusterView, Optional<String>> obstacle,
+            Consumer<Optional<ClusterView>> afterReport)
             throws InterruptedException {
         Poller poller = new Poller(surroundings.nap(), limit);
         long reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
         Map<String, Long> copied = new HashMap<>();
         String reason;
         do {
+            Optional<ClusterView> seen = Optional.empty();
             try {
                 ClusterView view = client.session.current().view();
+                seen = Optional.of(view);
                 reason = obstacle.apply(view).orElse("");
                 if (reason.isEmpty()) {
                     return view;
@@ -313,8 +323,12 @@ record StepRunner(
             } catch (DcsException | CtlError e) {
                 reason = e.getMessage();
             }
+            if (reason.endsWith("Access is denied")) {
+                reason += "; " + AllowlistCheck.REMEDY;
+            }
             if (System.nanoTime() - reportAt > 0) {
                 report("waiting: " + reason);
+                afterReport.accept(seen);
                 reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
             }
         } while (poller.next());

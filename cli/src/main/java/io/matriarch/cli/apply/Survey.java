@@ -36,7 +36,11 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String
 
     /** The survey of each section, in the order of their steps. */
     private static final List<BiFunction<Ssh, Facts, SectionPlanner>> SECTIONS =
-            List.of(VirtualIpSurvey::take, DatabasePlanner::survey, BackupSurvey::take);
+            List.of(
+                    AllowlistCheck::survey,
+                    VirtualIpSurvey::take,
+                    DatabasePlanner::survey,
+                    BackupSurvey::take);
 
     Facts take() throws InterruptedException {
         List<Node> nodes =
@@ -105,7 +109,8 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String
                                         wanted.get("postgresql.bin_dir"),
                                         directory,
                                         Integer.toString(spec.ports().postgres()),
-                                        parameters.toString()));
+                                        parameters.toString(),
+                                        wanted.get("postgresql.pgpass")));
         HostFacts host = withDataIn.apply(wanted.get(DATA_DIR));
         String installed = host.config().get(DATA_DIR);
         // A changed path must not hide the data.

@@ -47,7 +47,7 @@ restart_is_due() {
     [ "$pid" != 0 ] && grep -qsxF -e "$(process_id)" -e "$pid" "$target/.restart-due"
 }
 
-# facts BIN_DIR DATA_DIR PORT PARAMETERS; all are empty for a witness
+# facts BIN_DIR DATA_DIR PORT PARAMETERS PGPASS; the first two are empty for a witness
 facts() {
     pid=0
     if ! command -v matriarch >/dev/null; then
@@ -79,12 +79,13 @@ facts() {
 
 postgres_facts() {
     [ ! -e "$2/PG_VERSION" ] || fact data_version <"$2/PG_VERSION"
-    [ ! -e "$2/global/pg_control" ] || od -An -N8 -tu8 "$2/global/pg_control" | fact system_id
-    existing=$2
-    until [ -e "$existing" ]; do existing=$(dirname "$existing"); done
+    [ ! -e "$2/global/pg_control" ] || is_unfinished_bootstrap "$2" || od -An -N8 -tu8 "$2/global/pg_control" | fact system_id
     user=$(property User)
-    if [ -n "$user" ] && ! runuser -u "$user" -- test -w "$existing"; then
+    if ! is_writable "$2"; then
         printf '%s' "the user $user cannot write to $existing; create $2 with that owner, and check its parents" | fact error
+    fi
+    if [ "${5#/}" != "$5" ] && ! is_writable "$(dirname "$5")"; then
+        printf '%s' "the user $user cannot write $5; create its directory with that owner, or remove postgresql.pgpass from cluster.yml" | fact obstacle
     fi
     bin=${1:+$1/}
     if ! command -v "${bin}postgres" >/dev/null; then
@@ -92,9 +93,7 @@ postgres_facts() {
         return
     fi
     "${bin}postgres" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/' | fact version
-    if [ ! -e "$2/postmaster.pid" ] && [ -S "/run/postgresql/.s.PGSQL.$3" ] && "${bin}pg_isready" -q -p "$3"; then
-        echo "another PostgreSQL server uses port $3; stop and disable it" | fact error
-    fi
+    other_servers "$2" "$3"
     printf '%s\n' "$4" >"$work/postgresql.conf"
     if ! "${bin}postgres" -C shared_preload_libraries -D "$work" --lc_messages=C >"$work/libraries" 2>"$work/errors"; then
         sed -n 's/ in file ".*//; s/.*LOG:  *\(.*parameter.*\)/postgresql.parameters: \1/p' "$work/errors" | fact error
@@ -102,6 +101,72 @@ postgres_facts() {
         tr , '\n' <"$work/libraries" | tr -d '" ' | grep -x '[^/.]\+' | while read -r library; do
             [ -e "$libdir/$library.so" ] || printf '%s' "the preloaded library $libdir/$library.so is not installed" | fact error
         done
+    fi
+}
+
+# Whether the daemon's user can write to a directory, or create it. Sets "existing" to the directory that decides it.
+is_writable() {
+    existing=$1
+    until [ -e "$existing" ]; do existing=$(dirname "$existing"); done
+    [ -z "$user" ] || runuser -u "$user" -- test -w "$existing"
+}
+
+# Its database is no cluster yet, and is moved away if the bootstrap fails.
+is_unfinished_bootstrap() {
+    grep -qsx work=BOOTSTRAP "${1%/}.unfinished" && [ -e "$1/matriarch.unfinished.$(sed -n 's/^number=//p' "${1%/}.unfinished")" ]
+}
+
+same_path() {
+    [ "$(realpath -m "$1")" = "$(realpath -m "$2")" ]
+}
+
+# other_servers DATA_DIR PORT: those that take the member's port or data directory, now or at the next boot
+other_servers() {
+    : >"$work/reported"
+    # Debian's postgresql.service starts each cluster whose start.conf says auto, even if that cluster's unit is disabled.
+    { ! command -v pg_lsclusters >/dev/null || pg_lsclusters --no-header; } | while read -r version name port status _ directory _; do
+        [ "${status%binaries_missing*}" = "$status" ] || continue
+        unit=postgresql@$version-$name
+        mode=$(sed 's/#.*//' "/etc/postgresql/$version/$name/start.conf" 2>/dev/null | tr -d '[:space:]')
+        case $(systemctl is-enabled "$unit" 2>&1),$(systemctl is-enabled postgresql 2>&1),${mode:-auto} in
+            masked,*) ;;
+            enabled,* | *,enabled,auto) starts_at_boot "$1" "$2" "$unit" "$directory" "$port" mask ;;
+        esac
+    done
+    systemctl list-unit-files --state enabled --no-legend 'postgresql*.service' 'patroni.service' | while read -r unit _; do
+        unit=${unit%.service}
+        directory=$(systemctl show --property Environment --value "$unit" 2>/dev/null | tr ' ' '\n' | sed -n 's/^PGDATA=//p')
+        if [ "$unit" = patroni ]; then
+            patroni_at_boot
+        elif [ -n "$directory" ]; then
+            port=$("${bin}postgres" -C port -D "$directory" 2>/dev/null) || port=unknown
+            starts_at_boot "$1" "$2" "$unit" "$directory" "$port" disable
+        fi
+    done
+    lock=/run/postgresql/.s.PGSQL.$2.lock
+    directory=$(sed -n 2p "$lock" 2>/dev/null) || return 0
+    if [ -n "$directory" ] && ! same_path "$directory" "$1" && ! grep -qxF "$(realpath -m "$directory")" "$work/reported" &&
+        "${bin}pg_isready" -q -h /run/postgresql -p "$2"; then
+        printf '%s' "another PostgreSQL server uses port $2: process $(head -n 1 "$lock") in $directory; stop it, or give it another port" | fact port_conflict
+    fi
+}
+
+# starts_at_boot DATA_DIR PORT UNIT ITS_DATA_DIR ITS_PORT mask|disable
+starts_at_boot() {
+    if same_path "$1" "$4"; then
+        # With --now, this would stop the member's own server.
+        printf '%s' "the unit $3 starts PostgreSQL in the member's data directory at boot; run \"systemctl $6 $3\"" | fact obstacle
+    elif [ "$2" = "$5" ] && [ -e "$4/PG_VERSION" ]; then
+        realpath -m "$4" >>"$work/reported"
+        printf '%s' "the unit $3 starts another PostgreSQL server on port $2 at boot, and the member then cannot start; give that server another port, or run \"systemctl $6 --now $3\"" | fact port_conflict
+    fi
+}
+
+# Patroni can manage another cluster on this host. Debian enables its unit, which does nothing without a configuration file.
+patroni_at_boot() {
+    file=$(systemctl show --property ExecStart --value patroni | grep -o '/[^ ;]*\.ya\?ml' | head -n 1)
+    if [ -s "$file" ] && ! grep -qs '^AssertPathExists=!.*/matriarch.service' /etc/systemd/system/patroni.service.d/*.conf; then
+        printf '%s' "the unit patroni starts at boot with $file; unless it uses other ports and another data directory, run \"systemctl disable patroni\"" | fact warning
     fi
 }
 
@@ -143,6 +208,14 @@ start() {
     rm -f "$target/.restart-due"
 }
 
+# How often systemd has restarted the daemon since "start", and why the daemon has last exited.
+exits() {
+    restarts=$(property NRestarts)
+    echo "$restarts" | fact restarts
+    { [ "${restarts:-0}" = 0 ] || journalctl --unit matriarch --boot --lines 500 --output cat; } |
+        sed -n 's/^[-0-9:,. ]*CRITICAL: //p; s/^matriarch: //p; s/^matriarch.service: \(Main process exited, code=\(killed\|dumped\)\)/\1/p' | tail -n 1 | fact error
+}
+
 # retire LISTING PGPASS: without its configuration, the former member cannot start by accident. That file goes last, because it
 # tells a repeated run that this step is due.
 retire() {
@@ -163,9 +236,10 @@ unmark() {
     rm -f "$target/$1"
 }
 
-# sql STATEMENTS BIN_DIR DATA_DIR HOST USER PASSWORD...: tries the socket, and then each password.
+# sql STATEMENTS BIN_DIR DATA_DIR HOST USER PASSWORD...: logs in over the socket, or else with each password in turn.
 sql() {
     statements=$1 psql=${2:+$2/}psql data=$3 host=$4
+    [ -e "$data/postmaster.pid" ] || fail "PostgreSQL is not running"
     socket=$(sed -n 5p "$data/postmaster.pid")
     PGPORT=$(sed -n 4p "$data/postmaster.pid")
     export PGPORT PGUSER="$5" PGDATABASE=postgres PGCLIENTENCODING=UTF8 PGCONNECT_TIMEOUT=10
@@ -177,9 +251,17 @@ sql() {
         export PGPASSWORD="$password"
         ! run_psql "$psql" -h "$host" || return 0
     done
-    exit 1
+    fail "could not log in to PostgreSQL: $(cat "$work/errors")"
 }
 
+# Returns 1 if the login fails. Any later failure ends the script, because a statement may have run. The exit code of psql is
+# the same for a failed login and a lost connection.
 run_psql() {
-    printf '%s\n' "$statements" | "$@" -XqAtw -f - -v ON_ERROR_STOP=1 -v VERBOSITY=terse >"$work/rows" && fact rows <"$work/rows"
+    if printf '%s\n' '\echo connected' "$statements" | "$@" -XqAtw -f - -v ON_ERROR_STOP=1 -v VERBOSITY=terse >"$work/rows" 2>"$work/errors"; then
+        sed 1d "$work/rows" | fact rows
+    elif [ -s "$work/rows" ]; then
+        fail "$(cat "$work/errors")"
+    else
+        return 1
+    fi
 }
