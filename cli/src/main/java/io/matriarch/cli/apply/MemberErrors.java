@@ -74,11 +74,13 @@ final class MemberErrors {
                     && !problem.evidence().isEmpty()
                     && !problem.isOnlyState()) {
                 String text = problem.summary() + ": " + problem.evidence();
-                seen.put(text, firstSeen.getOrDefault(text, elapsed));
+                // The summary changes during each retry.
+                String key = problem.member().orElse("") + ": " + problem.evidence();
+                seen.put(key, firstSeen.getOrDefault(key, elapsed));
                 errors.add(
                         new MemberError(
                                 text + "; " + problem.advice(),
-                                elapsed.minus(seen.get(text)).compareTo(REPEATED) >= 0
+                                elapsed.minus(seen.get(key)).compareTo(REPEATED) >= 0
                                         && isIdle(problem, view)));
             }
         }

@@ -36,7 +36,7 @@ class MemberErrorsTest {
                         Problem.Severity.WARNING,
                         Optional.of("a"),
                         Instant.EPOCH,
-                        "a is down",
+                        "a is down after " + seconds + " s",
                         evidence,
                         "",
                         Optional.empty());
