@@ -232,6 +232,7 @@ final class PostgresWiring {
         Bootstrapper bootstrapper =
                 new Bootstrapper(
                         installation, tracker, lifecycle, memberFiles, files, starter, stopper, io);
+        bootstrapper.reportPreviousFailure();
         Adoption adoption =
                 new Adoption(
                         installation, tracker, lifecycle, dcs, files, starter, reloader, outside);

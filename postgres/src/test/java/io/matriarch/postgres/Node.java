@@ -124,6 +124,7 @@ public final class Node implements AutoCloseable {
     public Map<String, Object> section = Map.of();
 
     public List<String> prefix = PREFIX;
+    public Optional<Path> guardian = Optional.of(GUARDIAN);
     public Optional<String> prePromote = Optional.empty();
     public Optional<String> beforeStop = Optional.empty();
     public Optional<String> postBootstrap = Optional.empty();
@@ -213,11 +214,7 @@ public final class Node implements AutoCloseable {
 
     public LocalPostgresSetup setup() {
         return new LocalPostgresSetup(
-                name,
-                "demo",
-                prefix,
-                Optional.of(home.resolve("server.log")),
-                Optional.of(GUARDIAN));
+                name, "demo", prefix, Optional.of(home.resolve("server.log")), guardian);
     }
 
     /** The newest that Debian's packages have installed, unless the environment names another. */

@@ -33,6 +33,18 @@ public record Problem(
                     .thenComparing(problem -> ProblemCode.rank(problem.code()))
                     .thenComparing(problem -> problem.member().orElse(""));
 
+    /** The evidence of a member that has no data, and knows no error. */
+    public static final String NO_DATABASE = "the data directory has no database";
+
+    /** Begins the evidence of a member that has data, and knows no error. */
+    public static final String STATE = "its state is ";
+
+    /** In the error of a start whose port is in use, the remedy begins with this text. */
+    public static final String FREE_THE_PORT = "stop that process";
+
+    /** Begins the evidence of a member whose previous daemon has exited after a bootstrap. */
+    public static final String BOOTSTRAP_FAILED = "the last bootstrap failed at ";
+
     private static final int MAX_LENGTH = 1000;
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]+");
 
@@ -74,6 +86,11 @@ public record Problem(
 
     public boolean isAbout(String name) {
         return member.filter(name::equals).isPresent();
+    }
+
+    /** Whether the evidence is that of a member that knows no error. */
+    public boolean isOnlyState() {
+        return evidence.equals(NO_DATABASE) || evidence.startsWith(STATE);
     }
 
     /** The same problem, although its texts and its severity may have changed. */

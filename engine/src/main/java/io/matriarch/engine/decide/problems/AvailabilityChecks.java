@@ -11,6 +11,7 @@ import static io.matriarch.engine.model.ProblemCode.SHUTDOWN_BLOCKED;
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.GeneratedCluster;
+import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ShutdownBlocker;
 import java.time.Duration;
@@ -22,9 +23,6 @@ import java.util.stream.Stream;
 
 /** Whether the local PostgreSQL runs and responds, can be stopped, and needs a restart. */
 final class AvailabilityChecks {
-
-    private static final String NO_DATABASE = "the data directory has no database";
-    private static final String STATE = "its state is ";
 
     private final Situation s;
     private final ServerDiagnostics server;
@@ -83,7 +81,9 @@ final class AvailabilityChecks {
 
     private Optional<Finding> down() {
         boolean failing = s.memory().actions().failing().isPresent();
-        if (s.running() || Problems.isBeingBuilt(s) && !failing) {
+        // Each failed bootstrap ends the daemon, which may never run for the whole grace period.
+        boolean bootstrapFailed = awaitsBootstrap() && !s.local().problem().isEmpty();
+        if (s.running() || Problems.isBeingBuilt(s) && !failing && !bootstrapFailed) {
             return Optional.empty();
         }
         boolean alive = s.local().postmasterAlive();
@@ -96,7 +96,22 @@ final class AvailabilityChecks {
                                                 alive
                                                         ? "does not accept connections"
                                                         : "is not running"))
-                        .withEvidence(whyDown());
+                        .withEvidence(whyDown())
+                        .lastedFor(bootstrapFailed ? POSTGRES_DOWN.grace() : Duration.ZERO);
+        if (awaitsBootstrap() && finding.evidence().equals(Problem.NO_DATABASE)) {
+            return Optional.of(
+                    finding.withRemedy(name + " gets its data after the cluster's bootstrap"));
+        }
+        int remedyAt = finding.evidence().indexOf("; " + Problem.FREE_THE_PORT);
+        if (remedyAt >= 0) {
+            return Optional.of(
+                    finding.withEvidence(finding.evidence().substring(0, remedyAt))
+                            .withRemedy(
+                                    "on %s, %s"
+                                            .formatted(
+                                                    name,
+                                                    finding.evidence().substring(remedyAt + 2))));
+        }
         if (server.startError().filter(error -> error.contains("FATAL: ")).isPresent()) {
             return Optional.of(
                     finding.withRemedy(
@@ -122,9 +137,8 @@ final class AvailabilityChecks {
                                         .formatted(name)));
     }
 
-    /** Whether this is the evidence of a member that knows no error. */
-    static boolean isOnlyState(String evidence) {
-        return evidence.equals(NO_DATABASE) || evidence.startsWith(STATE);
+    private boolean awaitsBootstrap() {
+        return s.view().filter(view -> view.systemId().isEmpty()).isPresent() && s.term().isEmpty();
     }
 
     private String whyDown() {
@@ -135,8 +149,8 @@ final class AvailabilityChecks {
                 .orElseGet(
                         () ->
                                 s.local().systemId().isEmpty()
-                                        ? NO_DATABASE
-                                        : STATE + "\"" + s.local().state().text() + "\"");
+                                        ? Problem.NO_DATABASE
+                                        : Problem.STATE + "\"" + s.local().state().text() + "\"");
     }
 
     private Finding loginRejected(String error) {

@@ -10,6 +10,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation.Prospect;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Reason.Kind;
@@ -104,7 +105,7 @@ final class Failovers {
         }
         String evidence =
                 leader.map(Failovers::unresponsive).orElse("no member holds the leader lease");
-        return withTakeover(finding, evidence, waited, dcs);
+        return withTakeover(finding, evidence, waited, dcs, causes);
     }
 
     private Finding awaitingLeader(Finding finding, Member leader, OutageCauses causes) {
@@ -150,7 +151,16 @@ final class Failovers {
                     finding.withEvidence("the cluster has not been bootstrapped yet")
                             .withRemedy(
                                     "wait for the bootstrap; the members' logs show its progress");
-            return causes.onAnyMember().map(waiting::causedBy).orElse(waiting);
+            return causes.onAnyMember()
+                    .map(waiting::causedBy)
+                    .or(
+                            () ->
+                                    causes.earlierBootstrapFailure()
+                                            .map(
+                                                    it ->
+                                                            waiting.withEvidence(it.evidence())
+                                                                    .withRemedy(it.remedy())))
+                    .orElse(waiting);
         }
         return finding.withEvidence("no empty cluster is bootstrapped, because " + backups.get())
                 .withRemedy(
@@ -172,7 +182,11 @@ final class Failovers {
     }
 
     private Finding withTakeover(
-            Finding finding, String evidence, Duration waited, ProblemFacts.Dcs dcs) {
+            Finding finding,
+            String evidence,
+            Duration waited,
+            ProblemFacts.Dcs dcs,
+            OutageCauses causes) {
         List<Prospect> prospects = prospects();
         if (s.settings().pause()) {
             return inMaintenanceMode(finding.withEvidence(evidence), prospects);
@@ -180,14 +194,42 @@ final class Failovers {
         List<String> next = prospects.stream().filter(Prospect::first).map(Prospect::name).toList();
         if (next.isEmpty()) {
             String obstacles = obstacles(prospects);
-            return finding.withEvidence(
-                            obstacles.isEmpty() ? evidence : evidence + "; " + obstacles)
-                    .withRemedy(
-                            "no member can take over automatically; start the members that are down, or see the fix for each member in \"matriarchctl explain\", or accept data loss and fail over manually, after a dry run with \"%s --dry-run\""
-                                    .formatted(Commands.failover(s, "NAME")));
+            return withoutSuccessor(
+                    finding.withEvidence(
+                            obstacles.isEmpty() ? evidence : evidence + "; " + obstacles),
+                    causes);
         }
         return awaitingTakeover(
                 finding.withEvidence(evidence), String.join(" or ", next), waited, dcs);
+    }
+
+    /** A failover needs a running standby, and a repair of the last leader loses no commits. */
+    private Finding withoutSuccessor(Finding finding, OutageCauses causes) {
+        Optional<Problem> ofLastLeader = Problems.lastLeader(s).flatMap(causes::on);
+        Optional<Problem> any = ofLastLeader.or(causes::onAnyMember);
+        if (any.isPresent() && !isAnyServerRunning()) {
+            return finding.causedBy(any.get());
+        }
+        String failover =
+                "accept data loss and fail over manually, after a dry run with \"%s --dry-run\""
+                        .formatted(Commands.failover(s, "NAME"));
+        if (ofLastLeader.isPresent()) {
+            return finding.causedBy(ofLastLeader.get())
+                    .withRemedy(
+                            ofLastLeader.get().advice()
+                                    + "; only if that is impossible, "
+                                    + failover);
+        }
+        return finding.withRemedy(
+                "no member can take over automatically; start the members that are down, or see the fix for each member in \"matriarchctl explain\", or "
+                        + failover);
+    }
+
+    private boolean isAnyServerRunning() {
+        return s.running()
+                || s.peers().keySet().stream()
+                        .flatMap(name -> Problems.response(s, name).stream())
+                        .anyMatch(PeerStatus::running);
     }
 
     /** Names a time only while the takeover is on schedule, and nothing is known to delay it. */

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
  * evidence and remedy, so it does not advise to wait beside an error.
  *
  * @param own the findings of this member, including those in their grace period
+ * @param previous the problems of this member's last check
  */
-record OutageCauses(Situation s, List<Finding> own) {
+record OutageCauses(Situation s, List<Finding> own, List<Problem> previous) {
     private static final List<ProblemCode> CODES =
             List.of(
                     ProblemCode.SHUTDOWN_BLOCKED,
@@ -35,11 +36,19 @@ record OutageCauses(Situation s, List<Finding> own) {
         return all().min(Problem.ORDER);
     }
 
+    /** A daemon that exits after each failed bootstrap reports its error only now and then. */
+    Optional<Problem> earlierBootstrapFailure() {
+        return previous.stream()
+                .filter(problem -> problem.is(ProblemCode.NO_PRIMARY))
+                .filter(problem -> problem.evidence().contains(Problem.BOOTSTRAP_FAILED))
+                .findFirst();
+    }
+
     private Stream<Problem> all() {
         return Stream.concat(
                         own.stream().map(finding -> finding.toProblem(s.wall())),
                         Problems.ofOtherMembers(s).stream())
                 .filter(problem -> CODES.stream().anyMatch(problem::is))
-                .filter(problem -> !AvailabilityChecks.isOnlyState(problem.evidence()));
+                .filter(problem -> !problem.isOnlyState());
     }
 }

@@ -53,7 +53,8 @@ public final class ProblemTracker {
         findings.addAll(new ReplicationChecks(facts).check());
         findings.addAll(LogicalSlotChecks.check(s));
         findings.addAll(HostDefectChecks.check(s));
-        findings.addAll(new ClusterChecks(facts, this, new OutageCauses(s, findings)).check());
+        findings.addAll(
+                new ClusterChecks(facts, this, new OutageCauses(s, findings, problems)).check());
         DiscardedCommitsCheck.check(facts).ifPresent(findings::add);
         dropEffects(findings);
 

@@ -56,7 +56,7 @@ final class Incident {
 
     private final Map<String, ServerState> unregisteredServers = new HashMap<>();
 
-    private Incident(Situations situations) {
+    Incident(Situations situations) {
         this.situations = situations.optime(END).peer("c", false, END, Map.of());
         for (String name : List.of("b", "c")) {
             situations.key(name, name, "id-" + name, Optional.empty());

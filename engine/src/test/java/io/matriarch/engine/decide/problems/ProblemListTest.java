@@ -19,8 +19,10 @@ import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Problem.Severity;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.port.DcsDiagnosis;
+import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +108,77 @@ class ProblemListTest {
         Problem problem = incident.startError("initdb: invalid locale").after(Duration.ZERO).get(0);
         assertThat(problem.evidence()).endsWith("invalid locale");
         assertThat(problem.remedy()).doesNotContain("wait");
+    }
+
+    @Test
+    void theErrorOfTheLastBootstrapIsReportedAtOnceAndDuringTheNextAttempt() {
+        String error = "the last bootstrap failed at noon: invalid locale";
+        Incident incident =
+                Incident.beforeBootstrap()
+                        .where(
+                                s ->
+                                        s.local(with(Situations.empty(), "problem", error))
+                                                .doing(
+                                                        new PostgresAction.Bootstrap(),
+                                                        Optional.empty()));
+
+        assertThat(incident.after(Duration.ZERO))
+                .hasSize(2)
+                .allMatch(it -> it.evidence().endsWith(error) && !it.remedy().contains("wait"));
+    }
+
+    @Test
+    void theErrorOfABootstrapStaysWhileThatDaemonRestarts() {
+        String error = "the last bootstrap failed at noon: invalid locale";
+        Problem reported = with(problem("postgres_down", "b", 1), "evidence", error);
+        Incident failed =
+                Incident.beforeBootstrap().where(s -> s.emptyPeer("b")).reportedBy("b", reported);
+
+        ProblemTracker tracker =
+                ProblemTracker.EMPTY
+                        .next(failed.factsBefore(ofSeconds(2)))
+                        .next(Incident.beforeBootstrap().factsBefore(ofSeconds(1)))
+                        .next(Incident.beforeBootstrap().factsBefore(Duration.ZERO));
+
+        assertThat(tracker.problems().get(0).evidence()).endsWith(error);
+        assertThat(tracker.problems().get(0).remedy()).isEqualTo("the fix");
+    }
+
+    @Test
+    void membersThatCannotStartNeedARepairAndNoFailover() {
+        Incident incident =
+                withoutLeader()
+                        .where(s -> s.local(Situations.stopped(Role.REPLICA, true, "shut down")))
+                        .where(s -> s.stoppedPeer("c"))
+                        .startError("port 5432 is in use; stop that process: kill 7");
+
+        Problem first = incident.after(Duration.ZERO).get(0);
+        assertThat(first.evidence()).endsWith("port 5432 is in use");
+        assertThat(first.advice()).isEqualTo("on a, stop that process: kill 7");
+    }
+
+    @Test
+    void besideALaggingStandbyTheRepairOfTheLastLeaderComesFirst() {
+        Incident incident = withoutLeader().reportedBy("b", problem("postgres_down", "b", 1));
+
+        assertThat(incident.after(Duration.ZERO).get(0).advice())
+                .startsWith("the fix: the command; only if that is impossible, accept data loss");
+    }
+
+    @Test
+    void theErrorOfAnotherStandbyDoesNotExplainAMissingPrimary() {
+        Incident incident =
+                withoutLeader()
+                        .where(s -> s.stoppedPeer("c"))
+                        .reportedBy("c", problem("postgres_down", "c", 1));
+
+        assertThat(incident.after(Duration.ZERO).get(0).advice()).doesNotContain("the fix:");
+    }
+
+    /** The last leader b is stopped, and the standbys are too far behind it. */
+    private static Incident withoutLeader() {
+        return new Incident(Situations.member().standby(END).knowing(SampleTerms.term(3, "b")))
+                .where(s -> s.stoppedPeer("b").optime(END + (1 << 24)));
     }
 
     @Test
