@@ -32,6 +32,13 @@ record VirtualIpHost(Map<String, String> facts) {
         return has("running") && get("files").equals(String.join("", service.files()).strip());
     }
 
+    /** Why the running service cannot add the address, as a message about that member. */
+    Optional<String> serviceError(String member) {
+        return Optional.of(get("service_error"))
+                .filter(error -> !error.isEmpty())
+                .map(error -> member + " cannot take the virtual IP address: " + error);
+    }
+
     /** The interface in the smallest network that contains the address. */
     Optional<String> device() {
         return DIRECT.matcher(get("routes"))

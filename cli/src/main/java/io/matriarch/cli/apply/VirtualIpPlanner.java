@@ -26,15 +26,15 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
         return hosts.getOrDefault(host.address(), new VirtualIpHost(Map.of()));
     }
 
-    /** Empty for a witness, and for a member in another network. */
+    /**
+     * Empty for a witness, and for a member in another network. A member that can lead keeps its
+     * service while its interface is missing, because the service waits for the interface.
+     */
     private Optional<KeepalivedService> service(Node node) {
-        String dataDir = node.wanted().get("postgresql.data_dir");
+        VirtualIpHost host = on(node.host());
         return ip().filter(any -> !node.spec().witness())
-                .flatMap(
-                        ip ->
-                                on(node.host())
-                                        .device()
-                                        .map(it -> new KeepalivedService(ip, it, dataDir)));
+                .filter(any -> host.device().isPresent() || node.canLead() && manages(host))
+                .map(ip -> new KeepalivedService(ip, node.wanted().get("postgresql.data_dir")));
     }
 
     private boolean manages(VirtualIpHost host) {
@@ -46,7 +46,11 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
         boolean isNew =
                 facts.hosts().noneMatch(it -> it.belongsTo(facts.files()) && manages(on(it)));
         return facts.nodes().stream()
-                .filter(node -> isNew && service(node).isPresent())
+                .filter(
+                        node ->
+                                isNew
+                                        && service(node).isPresent()
+                                        && on(node.host()).device().isPresent())
                 .map(node -> node.spec().host())
                 .findFirst();
     }
@@ -83,15 +87,28 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
         if (!host.has("finished") || !node.canLead() && service(node).isEmpty()) {
             return;
         }
-        if (host.has("missing")) {
-            plan.refuse(
-                    "%s: virtual_ip needs the program %s; install its package",
-                    where, host.get("missing").lines().findFirst().orElseThrow());
-        } else if (host.device().isEmpty()) {
-            plan.refuse(
-                    "%s has no interface in the network of virtual_ip %s; choose an address in the members' network, or give this member the tag nofailover",
-                    where, ip.host());
+        Optional<String> obstacle = obstacle(ip, host, where);
+        // A fault of one host must not stop the upkeep of a cluster that has the address.
+        if (manages(host)) {
+            obstacle.ifPresent(it -> plan.warn("%s", it));
+        } else {
+            obstacle.ifPresent(it -> plan.refuse("%s", it));
         }
+    }
+
+    private static Optional<String> obstacle(VirtualIp ip, VirtualIpHost host, String where) {
+        if (host.has("missing")) {
+            return Optional.of(
+                    "%s: virtual_ip needs the program %s; install its package"
+                            .formatted(
+                                    where, host.get("missing").lines().findFirst().orElseThrow()));
+        }
+        if (host.device().isEmpty()) {
+            return Optional.of(
+                    "%s has no interface in the network of virtual_ip %s; repair its interface, choose an address in the members' network, or give this member the tag nofailover"
+                            .formatted(where, ip.host()));
+        }
+        return host.serviceError(where);
     }
 
     @Override
@@ -99,10 +116,13 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
         Map<String, KeepalivedService> due = new TreeMap<>();
         for (Node node : facts.nodes()) {
             VirtualIpHost host = on(node.host());
-            service(node).filter(it -> !host.runs(it)).ifPresent(it -> due.put(node.name(), it));
+            // A restart without keepalived would remove the address for good.
+            service(node)
+                    .filter(it -> !host.runs(it) && !host.has("missing"))
+                    .ifPresent(it -> due.put(node.name(), it));
             if (due.containsKey(node.name()) && manages(host) && host.hasAddressAs("local")) {
                 plan.warn(
-                        "%s lacks the virtual IP address for about a second, while its service restarts",
+                        "%s lacks the virtual IP address for up to a second, while its service restarts",
                         node.name());
             }
             host.installedAddress()

@@ -13,8 +13,9 @@ import java.util.Optional;
 final class VirtualIpSteps {
     private VirtualIpSteps() {}
 
-    private static Object call(StepRunner runner, String host, String function, List<String> args) {
-        return runner.ssh().call(host, VirtualIpHost.SCRIPTS, function, args);
+    private static VirtualIpHost call(
+            StepRunner runner, String host, String function, List<String> args) {
+        return new VirtualIpHost(runner.ssh().call(host, VirtualIpHost.SCRIPTS, function, args));
     }
 
     /**
@@ -29,12 +30,15 @@ final class VirtualIpSteps {
 
         @Override
         public void run(StepRunner runner) {
-            AtOnce.ask(
-                    nodes,
-                    node -> {
-                        List<String> files = services.get(node.name()).files();
-                        return call(runner, node.spec().host(), "install_virtual_ip", files);
-                    });
+            AtOnce.ask(nodes, node -> install(runner, node)).stream()
+                    .flatMap(Optional::stream)
+                    .forEach(error -> runner.report("Warning: " + error));
+        }
+
+        private Optional<String> install(StepRunner runner, Node node) {
+            List<String> files = services.get(node.name()).files();
+            return call(runner, node.spec().host(), "install_virtual_ip", files)
+                    .serviceError(node.name());
         }
     }
 

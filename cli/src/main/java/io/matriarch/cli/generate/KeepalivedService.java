@@ -10,13 +10,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The files of the service {@code matriarch-virtual-ip} on one host. They name no other member, so
- * they stay right when the members change.
+ * The files of the service {@code matriarch-virtual-ip} on one host. They name no other member and
+ * no interface, so they stay right when those change.
  *
- * @param device the host's interface in the address's network
  * @param dataDir of the host's PostgreSQL
  */
-public record KeepalivedService(VirtualIp ip, String device, String dataDir) {
+public record KeepalivedService(VirtualIp ip, String dataDir) {
     private static final Pattern ADDRESS = Pattern.compile("Description=Virtual IP address (\\S+)");
 
     private static final String UNIT =
@@ -31,12 +30,19 @@ public record KeepalivedService(VirtualIp ip, String device, String dataDir) {
             StartLimitIntervalSec=0
 
             [Service]
-            ExecStart=/etc/matriarch-virtual-ip/run
-            # A keepalived that was killed leaves the address behind.
-            ExecStopPost=-/bin/sh -c 'ip address flush dev %2$s to %3$s'
+            # With NoNewPrivileges, SELinux would run a script from /etc in a domain that may not start keepalived.
+            ExecStart=/usr/bin/env bash /etc/matriarch-virtual-ip/run %2$s
+            SyslogIdentifier=matriarch-virtual-ip
+            # keepalived needs a second to exit on SIGTERM, and may hang.
+            KillSignal=SIGKILL
+            SuccessExitStatus=SIGKILL
+            ExecStopPost=-/bin/sh -c 'ip address flush to %2$s'
+            # The script turns the watchdog on.
+            NotifyAccess=all
+            WatchdogSignal=SIGKILL
             RuntimeDirectory=matriarch-virtual-ip
             Restart=always
-            RestartSec=1
+            RestartSec=0.5
             TimeoutStopSec=2
             OOMScoreAdjust=-900
             Nice=-10
@@ -56,13 +62,9 @@ public record KeepalivedService(VirtualIp ip, String device, String dataDir) {
                 max_auto_priority -1
             }
 
-            track_file not_primary {
-                file /run/matriarch-virtual-ip/not-primary
-                weight 0
-            }
-
             vrrp_instance matriarch {
-                interface %s
+                # The service fills in the name.
+                interface INTERFACE
                 version 3
                 virtual_router_id %d
                 # A new primary waits three intervals for the address. It does not take it from another primary.
@@ -74,9 +76,6 @@ public record KeepalivedService(VirtualIp ip, String device, String dataDir) {
                 garp_master_refresh 2
                 virtual_ipaddress {
                     %s
-                }
-                track_file {
-                    not_primary
                 }
             }
             """;
@@ -99,8 +98,8 @@ public record KeepalivedService(VirtualIp ip, String device, String dataDir) {
                                 .formatted(bytes[2] & 0xff, bytes[3] & 0xff);
         int routerId = 1 + Math.floorMod(Arrays.hashCode(bytes), 255);
         return List.of(
-                UNIT.formatted(ip.host(), device, address),
-                CONFIG.formatted(group, device, routerId, address),
+                UNIT.formatted(ip.host(), address),
+                CONFIG.formatted(group, routerId, address),
                 script(),
                 dataDir + "\n");
     }

@@ -3,18 +3,26 @@
 vip_service=matriarch-virtual-ip
 vip_directory=/etc/$vip_service
 vip_unit=/etc/systemd/system/$vip_service.service
+vip_run=/run/$vip_service
+
+# Prints why the service cannot add the address, or nothing. Fails if the service has not reported in the last 5 s.
+virtual_ip_error() {
+    [ -s "$vip_run/status" ] && read -r reported error <"$vip_run/status" || return 1
+    [ $(($(cut -d . -f 1 /proc/uptime) - reported)) -le 5 ] && printf %s "$error"
+}
 
 # virtual_ip_facts [ADDRESS]
 virtual_ip_facts() {
     if [ -e "$vip_unit" ]; then
         # A missing file makes the text differ, so that the files are installed again.
         cat "$vip_unit" "$vip_directory/keepalived.conf" "$vip_directory/run" "$vip_directory/data_dir" 2>&1 | fact files
-        if systemctl --quiet is-enabled "$vip_service" && systemctl --quiet is-active "$vip_service"; then
+        if systemctl --quiet is-enabled "$vip_service" && [ ! -e "$vip_run/outdated" ] && error=$(virtual_ip_error); then
             echo yes | fact running
+            echo "$error" | fact service_error
         fi
     fi
     [ $# -gt 0 ] || return 0
-    for program in keepalived ip setpriv bash; do
+    for program in keepalived ip setpriv setsid bash; do
         command -v "$program" >/dev/null || echo "$program" | fact missing
     done
     command -v ip >/dev/null || return 0
@@ -45,21 +53,29 @@ virtual_ip_connect() {
 
 # install_virtual_ip UNIT KEEPALIVED_CONF SCRIPT DATA_DIR
 install_virtual_ip() {
-    # The old unit knows the old address.
-    [ ! -e "$vip_unit" ] || systemctl stop "$vip_service"
+    # Only the old unit can remove another address. Otherwise the service runs until its restart, to keep the gap short.
+    if [ -e "$vip_unit" ] && ! grep -qxF "$(printf %s "$1" | grep ^Description=)" "$vip_unit"; then
+        systemctl stop "$vip_service"
+    fi
+    # The restart removes this file. If this step is interrupted before that, the next run repeats it.
+    [ ! -d "$vip_run" ] || : >"$vip_run/outdated"
     umask 022
     mkdir -p "$vip_directory"
     printf %s "$2" >"$vip_directory/keepalived.conf"
+    # The running service keeps its script.
+    rm -f "$vip_directory/run"
     printf %s "$3" >"$vip_directory/run"
-    chmod 755 "$vip_directory/run"
     printf %s "$4" >"$vip_directory/data_dir"
     printf %s "$1" >"$vip_unit"
     sync "$vip_unit" "$vip_directory"/*
     systemctl daemon-reload
-    systemctl --quiet enable --now "$vip_service"
-    # keepalived writes this file when it has started its VRRP process.
+    systemctl --quiet enable "$vip_service"
+    systemctl restart "$vip_service"
     for _ in $(seq 100); do
-        [ ! -s "/run/$vip_service/vrrp.pid" ] || return 0
+        if error=$(virtual_ip_error); then
+            echo "$error" | fact service_error
+            return 0
+        fi
         sleep 0.2
     done
     fail "could not start $vip_service: $(journalctl --unit "$vip_service" --lines 10 --output cat)"

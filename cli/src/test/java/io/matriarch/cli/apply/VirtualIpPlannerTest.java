@@ -41,7 +41,7 @@ class VirtualIpPlannerTest {
         Facts facts = cluster.facts(SAME);
         cluster.run(new Step.WriteFiles(), facts);
         cluster.run(new Step.Install(facts.nodes()), facts);
-        List<String> files = new KeepalivedService(VirtualIp.of(ADDRESS), "eth0", "/data").files();
+        List<String> files = new KeepalivedService(VirtualIp.of(ADDRESS), "/data").files();
         for (String host : List.of("h1", "h2", "h3")) {
             hosts.get(host).put("files", String.join("", files).strip());
             hosts.get(host).put("running", "yes");
@@ -99,7 +99,7 @@ class VirtualIpPlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"running, ''", "files, edited", "routes, 10.0.0.0/24 dev bond0"})
+    @CsvSource({"running, ''", "files, edited"})
     void repairsOnlyTheHostThatDiffers(String fact, String value) {
         install();
         hosts.get("h2").put(fact, value);
@@ -107,9 +107,29 @@ class VirtualIpPlannerTest {
     }
 
     @Test
+    void anotherInterfaceNeedsNoChange() {
+        install();
+        hosts.get("h2").put("routes", "10.0.0.0/24 dev bond0");
+        assertThat(steps(SAME)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "routes, '', b (h2) has no interface in the network",
+        "missing, keepalived, b (h2): virtual_ip needs the program keepalived",
+        "service_error, keepalived has exited, b (h2) cannot take the virtual IP address: keepalived"
+    })
+    void onlyWarnsOfAHostThatHasTheService(String fact, String value, String warning) {
+        install();
+        hosts.get("h2").put(fact, value);
+        assertThat(steps(SAME)).isEmpty();
+        assertThat(plan(SAME).warnings).anyMatch(it -> it.startsWith(warning));
+    }
+
+    @Test
     void warnsBeforeItRestartsTheServiceOfThePrimary() {
         install();
-        hosts.get("h1").put("routes", "10.0.0.0/24 dev bond0");
+        hosts.get("h1").put("files", hosts.get("h1").get("files") + "edited");
         assertThat(plan(SAME).warnings).anyMatch(it -> it.startsWith("a lacks the virtual IP"));
     }
 

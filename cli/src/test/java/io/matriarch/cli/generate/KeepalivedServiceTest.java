@@ -30,10 +30,20 @@ class KeepalivedServiceTest {
             done
             """;
 
+    /** The argument is the output of {@code ip route}. */
+    private static final String ROUTES =
+            """
+            source <(sed '$d' "$0")
+            address=10.0.0.9/32 table=$1
+            ip() { echo "$table"; }
+            read_routes
+            echo "$device $present"
+            """;
+
     @TempDir private Path directory;
 
     private static List<String> files(String address, Path data) {
-        return new KeepalivedService(VirtualIp.of(address), "eth0", data.toString()).files();
+        return new KeepalivedService(VirtualIp.of(address), data.toString()).files();
     }
 
     /**
@@ -61,15 +71,39 @@ class KeepalivedServiceTest {
             throws IOException, InterruptedException {
         Path data = directory.resolve("a $data * 'directory");
         Files.createDirectories(data.resolve("global"));
+        assertThat(run(data, CHECKS, states.split(" ")).replace("\n", ""))
+                .as(name)
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            default via 10.0.0.1 dev eth0~10.0.0.0/24 dev eth1.7 proto kernel scope link | eth1.7
+            10.0.0.0/24 dev bond0 scope link~10.0.0.0/8 dev eth0 scope link              | bond0
+            10.0.0.0/24 dev eth0 scope link linkdown~10.0.0.0/24 dev eth1 scope link     | eth1
+            10.0.0.0/25 dev tun0 table 7 scope link~10.0.0.0/24 dev eth1 scope link      | eth1
+            10.0.0.0/24 dev eth0 scope link~local 10.0.0.9 dev eth0 table local          | eth0 yes
+            10.0.0.0/24 via 10.1.0.1 dev eth0~default dev tun0 scope link                | ''
+            """)
+    void findsTheInterfaceAndTheAddress(String routes, String expected)
+            throws IOException, InterruptedException {
+        assertThat(run(directory, ROUTES, routes.replace('~', '\n')).strip()).isEqualTo(expected);
+    }
+
+    private String run(Path data, String commands, String... arguments)
+            throws IOException, InterruptedException {
         List<String> files = files("10.0.0.9", data);
         Path script = Files.writeString(directory.resolve("run"), files.get(2));
         Files.writeString(directory.resolve("data_dir"), files.get(3));
-        ProcessBuilder bash = new ProcessBuilder("bash", "-c", CHECKS, script.toString());
-        bash.command().addAll(List.of(states.split(" ")));
+        ProcessBuilder bash = new ProcessBuilder("bash", "-c", commands, script.toString());
+        bash.command().addAll(List.of(arguments));
         Process process = bash.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(output.replace("\n", "")).as(name).isEqualTo(expected);
-        assertThat(process.waitFor()).isZero();
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 
     @Test
