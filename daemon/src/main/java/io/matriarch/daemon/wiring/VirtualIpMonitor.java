@@ -6,8 +6,6 @@ import io.matriarch.engine.port.VirtualIpState;
 import io.matriarch.spi.Ticker;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -16,7 +14,6 @@ import org.slf4j.LoggerFactory;
 /** Finds out whether this host has {@code postgresql.virtual_ip}. Needs no privilege or disk. */
 final class VirtualIpMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(VirtualIpMonitor.class);
-    private static final Path PID_FILE = Path.of("/run/matriarch-virtual-ip/vrrp.pid");
 
     /** Each health check asks, and a host can have many interfaces. */
     private static final Duration MAX_AGE = Duration.ofMillis(200);
@@ -34,18 +31,17 @@ final class VirtualIpMonitor {
             readAt = ticker.nanos();
             last =
                     Optional.ofNullable(config.postgresqlSection().get("virtual_ip"))
-                            .flatMap(text -> read(text.toString(), config.tags().nofailover()));
+                            .flatMap(text -> read(text.toString()));
         }
         return last;
     }
 
-    private static Optional<VirtualIpState> read(String address, boolean nofailover) {
+    private static Optional<VirtualIpState> read(String address) {
         try {
             boolean present =
                     NetworkInterface.getByInetAddress(IpLiteral.parse(address).orElseThrow())
                             != null;
-            boolean serviceDown = !nofailover && !Files.exists(PID_FILE);
-            return Optional.of(new VirtualIpState(address, present, serviceDown));
+            return Optional.of(new VirtualIpState(address, present));
         } catch (SocketException e) {
             // An interface can vanish while the list is read. The next call reads it again.
             LOG.debug("could not list the network interfaces", e);

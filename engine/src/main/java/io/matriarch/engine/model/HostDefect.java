@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Something that the data needs, and that a member's host lacks. Replication copies the catalogs,
- * but not the locales and files that they name.
+ * Something that a primary needs, and that a member's host lacks: a locale or a file that the
+ * catalogs name, or a working service for the virtual IP address.
  *
  * @param code the key of the {@link ProblemCode}; a later release can publish another one
  * @param stopsLogins clients could not log in to a database, rather than fail in some queries
  * @param need what is needed, in the same words on every member
- * @param error what PostgreSQL reports on this host
+ * @param error what PostgreSQL or the service reports on this host
  */
 public record HostDefect(String code, boolean stopsLogins, String need, String error) {
     /** How much a member's defects matter, the least first. */
@@ -19,6 +19,28 @@ public record HostDefect(String code, boolean stopsLogins, String need, String e
         NONE,
         AFFECTS_QUERIES,
         STOPS_LOGINS
+    }
+
+    /**
+     * The host could not take the virtual IP address. This does not count as stopping logins: it
+     * must refuse no switchover, and members of earlier releases must rank it alike.
+     */
+    public static HostDefect ofVirtualIp(String error) {
+        return new HostDefect(
+                ProblemCode.VIRTUAL_IP_SERVICE_DOWN.key(),
+                false,
+                "clients would not reach the primary at the virtual IP address",
+                error);
+    }
+
+    /** Whether this is a defect of {@link #ofVirtualIp}. */
+    public boolean concernsVirtualIp() {
+        return code.equals(ProblemCode.VIRTUAL_IP_SERVICE_DOWN.key());
+    }
+
+    /** Whether clients could not connect or log in if this member were the primary. */
+    public static boolean keepsClientsOut(Member member) {
+        return of(member).stream().anyMatch(it -> it.stopsLogins || it.concernsVirtualIp());
     }
 
     /** The severity of the member's worst defect. */

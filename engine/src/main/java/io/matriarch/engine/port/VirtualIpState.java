@@ -1,21 +1,25 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.engine.model.HostDefect;
 import java.util.Optional;
 
 /**
  * What a host has of the cluster's virtual IP address. No decision depends on this.
  *
  * @param present one of the host's interfaces has the address
- * @param serviceDown the member can become the primary, but the service that adds the address does
- *     not run
  */
-public record VirtualIpState(String address, boolean present, boolean serviceDown) {
+public record VirtualIpState(String address, boolean present) {
     /** A primary that starts or stops may have the address or not. */
     public Optional<Fault> fault(LocalState server) {
+        Optional<String> serviceError =
+                server.defects().stream()
+                        .filter(HostDefect::concernsVirtualIp)
+                        .map(HostDefect::error)
+                        .findFirst();
         String evidence =
                 (present ? "an interface has " : "no interface has ")
                         + address
-                        + (serviceDown ? "; the service matriarch-virtual-ip is not running" : "");
+                        + serviceError.map("; "::concat).orElse("");
         boolean mayBePrimary =
                 server.takesWrites() || server.postmasterAlive() && !server.standbyConfigured();
         if (server.takesWrites() && !present) {
@@ -24,7 +28,6 @@ public record VirtualIpState(String address, boolean present, boolean serviceDow
         if (!mayBePrimary && present) {
             return Optional.of(Fault.of(Fault.Kind.MISPLACED_VIRTUAL_IP, evidence));
         }
-        return Optional.of(Fault.of(Fault.Kind.STOPPED_VIRTUAL_IP_SERVICE, evidence))
-                .filter(any -> serviceDown);
+        return serviceError.map(error -> Fault.of(Fault.Kind.STOPPED_VIRTUAL_IP_SERVICE, error));
     }
 }

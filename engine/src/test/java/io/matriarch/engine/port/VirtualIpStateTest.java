@@ -1,11 +1,15 @@
 package io.matriarch.engine.port;
 
+import static io.matriarch.engine.model.Records.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.decide.rules.Situations;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,8 +40,13 @@ class VirtualIpStateTest {
             stopped  | false   | false |
             """)
     void findsTheFault(String server, boolean present, boolean serviceDown, Fault.Kind expected) {
-        VirtualIpState state = new VirtualIpState("10.0.0.9", present, serviceDown);
-        assertThat(state.fault(SERVERS.get(server)).map(Fault::kind).orElse(null))
-                .isEqualTo(expected);
+        List<HostDefect> defects =
+                serviceDown ? List.of(HostDefect.ofVirtualIp("it hangs")) : List.of();
+        Optional<Fault> fault =
+                new VirtualIpState("10.0.0.9", present)
+                        .fault(with(SERVERS.get(server), "defects", defects));
+        assertThat(fault.map(Fault::kind).orElse(null)).isEqualTo(expected);
+        assertThat(fault.filter(it -> it.evidence().endsWith("it hangs")).isPresent())
+                .isEqualTo(serviceDown);
     }
 }

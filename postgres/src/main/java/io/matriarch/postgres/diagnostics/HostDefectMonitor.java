@@ -1,8 +1,10 @@
 package io.matriarch.postgres.diagnostics;
 
+import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.model.HostDefect;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -48,6 +50,7 @@ public final class HostDefectMonitor {
 
     private final Supplier<Map<String, String>> superuser;
     private final LongSupplier clock;
+    private final VirtualIpService virtualIp;
     private final Map<String, Result> databases = new TreeMap<>();
     private Result server;
     private volatile List<HostDefect> current = List.of();
@@ -61,12 +64,18 @@ public final class HostDefectMonitor {
     public HostDefectMonitor(Supplier<Map<String, String>> superuser, LongSupplier clock) {
         this.superuser = superuser;
         this.clock = clock;
+        this.virtualIp = new VirtualIpService(Path.of("/"), clock);
         this.server = result(List.of(), Duration.ZERO);
     }
 
     /** The known defects, beginning with those that stop logins. Any thread may call this. */
     public List<HostDefect> current() {
         return current;
+    }
+
+    /** {@link #current()}, and the defect of the virtual IP address, which is checked now. */
+    public List<HostDefect> current(LocalConfig config) {
+        return Stream.concat(current.stream(), virtualIp.defect(config).stream()).toList();
     }
 
     /** Checks the shared catalogs, and logs in to at most two databases. Calls must not overlap. */

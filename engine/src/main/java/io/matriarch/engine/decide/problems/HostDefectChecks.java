@@ -11,9 +11,12 @@ import java.util.stream.Collectors;
 final class HostDefectChecks {
     private HostDefectChecks() {}
 
+    /** {@link VirtualIpChecks} reports a defect of the virtual IP address. */
     static List<Finding> check(Situation s) {
         Map<String, List<HostDefect>> byCode =
-                s.local().defects().stream().collect(Collectors.groupingBy(HostDefect::code));
+                s.local().defects().stream()
+                        .filter(it -> !it.concernsVirtualIp())
+                        .collect(Collectors.groupingBy(HostDefect::code));
         return byCode.values().stream().map(defects -> describe(s, defects)).toList();
     }
 

@@ -4,8 +4,8 @@ import io.matriarch.engine.model.ProblemCode;
 
 /** The problems of the virtual IP address on a member's host. */
 final class VirtualIpChecks {
-    private static final String START =
-            "run \"matriarchctl apply\", which starts the service matriarch-virtual-ip; if that does not help, read its log on %s";
+    private static final String REPAIR =
+            "if the service matriarch-virtual-ip is stopped or hangs, run \"matriarchctl apply\"; otherwise repair the interface or keepalived on %s, and the service recovers by itself";
     private static final String LOG = "journalctl -u matriarch-virtual-ip";
 
     private VirtualIpChecks() {}
@@ -16,7 +16,7 @@ final class VirtualIpChecks {
                         "the primary %s lacks the virtual IP address, so clients cannot connect"
                                 .formatted(member))
                 .critical()
-                .withRemedy(START.formatted(member), LOG);
+                .withRemedy(REPAIR.formatted(member) + "; or switch over to a healthy member", LOG);
     }
 
     static Finding misplaced(String member) {
@@ -34,6 +34,6 @@ final class VirtualIpChecks {
         return Finding.of(
                         ProblemCode.VIRTUAL_IP_SERVICE_DOWN,
                         "%s would not get the virtual IP address in a failover".formatted(member))
-                .withRemedy(START.formatted(member), LOG);
+                .withRemedy(REPAIR.formatted(member), LOG);
     }
 }

@@ -33,6 +33,7 @@ class DefectRulesTest {
         return switch (defect) {
             case "locale" -> s.defects(name, VERSION, LOCALE);
             case "version" -> s.defects(name, VERSION);
+            case "address" -> s.defects(name, HostDefect.ofVirtualIp("it hangs"));
             case "none" -> s.defects(name);
             default -> s;
         };
@@ -48,6 +49,9 @@ class DefectRulesTest {
         "locale, none, 1000, 1, false",
         "locale, version, 1000, 1, false",
         "version, none, 1000, 1, false",
+        "address, none, 1000, 1, false",
+        "address, none, 900, 9, true",
+        "address, address, 1000, 1, true",
         "none, locale, 1000, 9, true",
         "locale, locale, 1000, 1, true",
         "locale, none, 900, 9, true",
@@ -83,7 +87,7 @@ class DefectRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"none, 1, b", "version, 1, c", "version, 5, b", "locale, 5, c"})
+    @CsvSource({"none, 1, b", "version, 1, c", "version, 5, b", "locale, 5, c", "address, 5, c"})
     void aStandbyWithoutDefectsBecomesSynchronous(String defect, int priority, String first) {
         Situations s =
                 leader().publishing("b", Map.of("sync_priority", priority))
@@ -99,6 +103,7 @@ class DefectRulesTest {
         "none, locale, a, false, logins would fail on b: app needs de_DE (invalid value)",
         "none, locale, , true, app needs de_DE",
         "locale, locale, a, true, app needs de_DE",
+        "none, address, a, true, 'Warning: on b, clients would not reach the primary'",
         "none, version, a, true, 'Warning: on b, app needs 2.28 (it has 2.36)'"
     })
     void theDryRunAndTheRequestAgree(
