@@ -19,6 +19,13 @@ import java.util.stream.Stream;
  */
 record ConnectionString(Database database, List<String> servers, Path directory) {
     /**
+     * Linux also applies {@code tcp_user_timeout} to a server that is alive but does not read.
+     * Without it, a client that has sent a statement to a lost host waits for 15 minutes.
+     */
+    static final String LIBPQ_LIMIT =
+            "For bulk loads, append &tcp_user_timeout=0. Otherwise a COPY fails if the server reads nothing for 10 s, as in a lock wait.";
+
+    /**
      * The last four end a session with a lost host after about 10 s, however long a statement
      * takes.
      */
