@@ -79,6 +79,8 @@ class ApplyVirtualIpTest {
             switchesOverBesideOtherKeepalived();
             staysInMaintenanceMode();
             reportsNoneOrTwo();
+            avoidsAHostWithoutKeepalived();
+            survivesAFrozenService();
             leavesAFrozenDaemon();
             leavesAnIsolatedPrimary();
             leavesALostHost();
@@ -135,6 +137,8 @@ class ApplyVirtualIpTest {
                                 "matriarchctl generate cluster other solo=192.168.1.20 --virtual-ip 192.168.1.102; matriarchctl apply other --force"))
                 .doesNotContain("could not connect");
         log.hasStayed();
+        // The old primary must give the address up without the help of its keepalived.
+        hosts.on(old, "kill -STOP $(cat /run/%s/keepalived-vrrp.pid)".formatted(SERVICE));
         hosts.admin(CTL + "switchover demo --force");
         failsOverFrom(old);
         assertThat(hosts.on(old, "ip address; journalctl -u keepalived -u " + SERVICE))
@@ -169,19 +173,65 @@ class ApplyVirtualIpTest {
     private void reportsNoneOrTwo() throws Exception {
         String primary = hosts.primary();
         String standby = standbys().get(0);
-        hosts.on(standby, "ip address add %s/32 dev eth0".formatted(IPV4));
+        hosts.on(
+                standby,
+                "systemctl stop %s; ip address add %s/32 dev eth0".formatted(SERVICE, IPV4));
         assertThat(awaitExplain("[virtual_ip_misplaced]")).containsPattern("is on node. and node.");
         assertThat(
                         hosts.on(
                                 ADMIN,
                                 "curl -s --cacert demo/ca.crt https://192.168.1.11:8008/overview"))
                 .contains("\"virtual_ip\": \"" + IPV4);
+        hosts.on(standby, "systemctl restart " + SERVICE);
+        await("the removal of the address")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> !hosts.on(standby, "ip address").contains(IPV4));
         hosts.on(standby, "systemctl stop " + SERVICE);
         log.discard(standby);
         hosts.on(primary, "systemctl kill -s KILL %1$s; systemctl stop %1$s".formatted(SERVICE));
         assertThat(awaitExplain("[virtual_ip_missing]")).contains("is on no member");
         awaitExplain("[virtual_ip_service_down]");
         assertThat(hosts.admin(APPLY)).contains("set up the virtual IP address");
+        log.isOn(primary);
+        writesGoOn();
+    }
+
+    /** The last standby is still promoted, and gets the address as soon as it is repaired. */
+    private void avoidsAHostWithoutKeepalived() throws Exception {
+        String old = hosts.primary();
+        awaitStandbys(old);
+        String query = "select application_name from pg_stat_replication where sync_state = 'sync'";
+        String first = hosts.sql(old, query).strip();
+        String second = standbys().stream().filter(it -> !it.equals(first)).findAny().orElseThrow();
+        hosts.on(first, "mv /usr/sbin/keepalived .");
+        awaitText(() -> hosts.sql(old, query), second);
+        assertThat(hosts.admin(APPLY)).contains("virtual_ip needs the program keepalived");
+        hosts.on(second, "mv /usr/sbin/keepalived .");
+        String warning = "Warning: on %s, clients would not reach the primary".formatted(second);
+        String switchover = CTL + "switchover demo --candidate " + second;
+        awaitText(() -> hosts.admin(switchover + " --dry-run | tr -s ' \\n' ' '"), warning);
+        assertThat(hosts.admin(switchover + " --force 2>&1")).contains(warning, "Successfully");
+        assertThat(awaitExplain("[virtual_ip_missing]")).contains("could not run keepalived");
+        log.isNowhere();
+        hosts.on(first, "mv keepalived /usr/sbin");
+        hosts.on(second, "mv keepalived /usr/sbin");
+        log.isOn(second);
+        writesGoOn();
+    }
+
+    /** systemd restarts the service, which then follows its interface to another name. */
+    private void survivesAFrozenService() throws Exception {
+        String primary = hosts.primary();
+        String rename =
+                "ip link set %1$s down && ip link set %1$s name %2$s && ip link set %2$s up && sleep 2";
+        hosts.on(primary, "systemctl kill -s STOP " + SERVICE);
+        awaitText(() -> hosts.on(primary, "journalctl -u " + SERVICE), "Watchdog timeout");
+        for (List<String> change : List.of(List.of("eth0", "ens9"), List.of("ens9", "eth0"))) {
+            Release.succeeded(
+                    hosts.machines.inNetworkOf(primary, rename.formatted(change.toArray())));
+            awaitText(() -> hosts.on(primary, "ip address show " + change.get(1)), IPV4);
+        }
+        awaitStandbys(primary);
         log.isOn(primary);
         writesGoOn();
     }
