@@ -33,6 +33,23 @@ class SwitchoverTest {
     }
 
     @Test
+    void warnsOfADefectOfTheCandidateAndGoesOn() {
+        ctl.answers("POST /switchover", 200, "Successfully switched over");
+        ctl.member(
+                "pg2",
+                15432,
+                """
+                "state":"running","role":"replica","matriarch_defects":
+                [{"code":"virtual_ip_service_down","need":"no address","error":"it hangs"}]""");
+        CtlRun.Result result = ctl.run("", "switchover", "demo", "--candidate", "pg2", "--force");
+        assertThat(result.err()).isEqualTo("Warning: on pg2, no address (it hangs)\n");
+        assertThat(result.code()).isZero();
+        assertThat(ctl.run("", "switchover", "demo", "--force").err()).contains("on pg2");
+        assertThat(ctl.run("", "switchover", "demo", "--candidate", "pg3", "--force").err())
+                .isEmpty();
+    }
+
+    @Test
     void asksForLeaderCandidateTimeAndConsent() {
         ctl.answers("POST /switchover", 200, "Successfully switched over to \"pg2\"");
         String table = table(ctl);

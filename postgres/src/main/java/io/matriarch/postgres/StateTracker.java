@@ -88,7 +88,7 @@ record StateTracker(
                 status.filter(PostgresStatus::inRecovery).isPresent()
                         ? new WalReceiverTimes(seen.walWrittenAt(), tracker.receiverExitedAt())
                         : WalReceiverTimes.UNKNOWN,
-                hostDefects.current());
+                hostDefects.current(installation.get().effective().local()));
     }
 
     /** Starts the checks of whether commits and logical consumers wait for the listed standbys. */

@@ -53,6 +53,7 @@ record ClientLogins(
                 "Connect to the database \"%s\" (the password is in %s):"
                         .formatted(string.database().name(), string.passwordFile()));
         print("libpq (also in " + string.fileName() + ")", string.libpq(), withPsql(string));
+        console.line("    " + ConnectionString.LIBPQ_LIMIT);
         print("JDBC", string.jdbc(), failure);
     }
 

@@ -17,6 +17,7 @@ import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.spi.Guard;
@@ -74,6 +75,7 @@ public final class FailoverFlow {
         }
         wish.site().ifPresent(site -> checkSite(picture, site));
         Optional<String> candidate = candidate(view);
+        warnOfDefects(picture, candidate);
         confirmAsynchronous(picture, candidate);
         Optional<OffsetDateTime> at = wish.switchover() ? schedule(picture) : Optional.empty();
         if (!wish.force()) {
@@ -175,6 +177,22 @@ public final class FailoverFlow {
                                         .map("site "::concat)
                                         .orElse("cluster " + session.cluster())
                                 + " or is tagged as nofailover");
+    }
+
+    /** Without a candidate, any member that the election can choose may take over. */
+    private void warnOfDefects(ClusterPicture picture, Optional<String> candidate) {
+        ClusterView view = picture.view();
+        boolean onlyListed = picture.settings().synchronousMode() == SynchronousMode.ON;
+        view.members().values().stream()
+                .filter(it -> !view.isLeader(it.name()) && !it.tags().nofailover())
+                .filter(it -> wish.site().isEmpty() || it.site().equals(wish.site()))
+                .filter(
+                        it ->
+                                candidate
+                                        .map(it.name()::equals)
+                                        .orElse(!onlyListed || view.sync().isVoter(it.name())))
+                .flatMap(it -> HostDefect.warning(it).stream())
+                .forEach(warning -> console.errorLine("Warning: " + warning));
     }
 
     private void confirmAsynchronous(ClusterPicture picture, Optional<String> candidate) {

@@ -65,7 +65,7 @@ class OpenApiTest {
     void everyOperationAndFieldMatchesRealResponses() throws IOException {
         api.checks.hints = List.of("WAL archiving is off.");
         api.member.backups = Optional.of(SampleStates.BACKUPS);
-        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", true, false));
+        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", true));
         healthChecks();
         status();
         configuration();

@@ -63,9 +63,9 @@ class WireFormatTest {
 
     @Test
     void virtualIp() {
-        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", false, false));
+        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", false));
         assertThat(api.call("GET", "/patroni")).doesNotContain("virtual_ip");
-        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", true, false));
+        api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", true));
         SampleStates.explain(api.member.insight);
         assertThat(api.call("GET", "/patroni")).contains("\"virtual_ip\": \"10.0.0.9\"");
         assertThat(api.call("GET", "/explain"))

@@ -10,7 +10,7 @@ final class PostgresTables {
             listen | address | required | server | Address on which PostgreSQL listens: one or more comma-separated hosts, and one port.
             connect_address | address | | reload | Address at which members and clients reach PostgreSQL. The default is `listen`.
             proxy_address | address | | reload | Address of a connection pooler on this node. It is published in the member key.
-            virtual_ip | text | | reload | Follows from [`virtual_ip` in `cluster.yml`](clients.md#virtual-ip-address). The daemon only reports on that address and its service.
+            virtual_ip | text | | reload | Follows from [`virtual_ip` in `cluster.yml`](clients.md#virtual-ip-address). The daemon checks that address and its service, but does not move it.
             data_dir | text | required | restart | PostgreSQL data directory.
             config_dir | text | | restart | Directory of the PostgreSQL configuration files. The default is `data_dir`.
             pgpass | text | ~/pgpass | restart | Password file that the daemon writes for replication, base backups and `pg_rewind`.

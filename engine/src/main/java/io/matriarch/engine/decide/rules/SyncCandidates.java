@@ -54,7 +54,7 @@ public final class SyncCandidates {
         }
         fit.sort(
                 Comparator.comparing((Candidate c) -> c.member().tags().nofailover())
-                        .thenComparing(c -> c.defect() == HostDefect.Severity.STOPS_LOGINS)
+                        .thenComparing(c -> HostDefect.keepsClientsOut(c.member()))
                         .thenComparing(c -> -c.member().tags().syncPriority())
                         .thenComparing(Candidate::defect)
                         .thenComparing(c -> -STATES.indexOf(c.standby().state()))
