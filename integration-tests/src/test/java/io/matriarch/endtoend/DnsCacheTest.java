@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.cli.Ctl;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.daemon.Main;
+import io.matriarch.spi.net.HostResolver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +39,12 @@ class DnsCacheTest {
                                 "-Dsun.net.inetaddr.ttl=600",
                                 "-Dnetworkaddress.cache.negative.ttl=600"))
                 .contains("moved=127.0.0.1 added=unknown grpc=600\n");
+    }
+
+    /** Java 17 reports the failure, and Java 21 and newer hide it behind their stale cache. */
+    @Test
+    void aNameThatIsGoneKeepsItsLastAddress() {
+        assertThat(lookUp(Main.class)).contains("healthy=none removed=127.0.0.4\n");
     }
 
     private String lookUp(Class<?> program, String... options) {
@@ -66,7 +74,9 @@ class DnsCacheTest {
         private static void report() {
             Path hosts = Path.of(System.getProperty("jdk.net.hosts.file"));
             try {
-                Files.writeString(hosts, "127.0.0.1 moved\n");
+                Files.writeString(hosts, "127.0.0.1 moved\n127.0.0.4 removed\n");
+                fallback("moved");
+                fallback("removed");
                 resolve("moved");
                 resolve("added");
                 Files.writeString(hosts, "127.0.0.2 moved\n127.0.0.3 added\n");
@@ -74,11 +84,17 @@ class DnsCacheTest {
             } catch (IOException | InterruptedException e) {
                 throw new IllegalStateException(e);
             }
+            System.out.printf("healthy=%s removed=%s%n", fallback("moved"), fallback("removed"));
             System.out.printf(
                     "moved=%s added=%s grpc=%s%n",
                     resolve("moved"),
                     resolve("added"),
                     System.getProperty("networkaddress.cache.ttl"));
+        }
+
+        private static String fallback(String name) {
+            Optional<InetAddress> address = HostResolver.system().resolve(name).join().fallback();
+            return address.map(InetAddress::getHostAddress).orElse("none");
         }
 
         private static String resolve(String name) {

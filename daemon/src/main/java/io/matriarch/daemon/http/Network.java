@@ -1,8 +1,8 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.spi.net.HostResolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -21,7 +21,7 @@ record Network(InetAddress address, int bits) {
     static List<Network> parse(String text) throws UnknownHostException {
         int slash = text.indexOf('/');
         if (slash < 0) {
-            return Arrays.stream(InetAddress.getAllByName(text))
+            return HostResolver.system().addresses(text).stream()
                     .map(found -> new Network(found, found.getAddress().length * 8))
                     .toList();
         }

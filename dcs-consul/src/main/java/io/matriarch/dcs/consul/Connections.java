@@ -2,7 +2,9 @@ package io.matriarch.dcs.consul;
 
 import io.matriarch.backend.TlsCredentials;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.net.HostResolver;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -80,7 +82,12 @@ final class Connections implements AutoCloseable {
         }
         PoolingHttpClientConnectionManager pool =
                 new PoolingHttpClientConnectionManager(
-                        sockets.build(), null, null, null, LIFE.toMillis(), TimeUnit.MILLISECONDS);
+                        sockets.build(),
+                        null,
+                        null,
+                        host -> HostResolver.system().addresses(host).toArray(InetAddress[]::new),
+                        LIFE.toMillis(),
+                        TimeUnit.MILLISECONDS);
         pool.setMaxTotal(MOST);
         pool.setDefaultMaxPerRoute(MOST);
         pool.setValidateAfterInactivity((int) IDLE.toMillis());

@@ -5,11 +5,10 @@ import io.matriarch.backend.Knock;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Ticker;
-import java.net.InetAddress;
+import io.matriarch.spi.net.HostResolver;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +74,7 @@ final class Absences {
 
     private static boolean nobodyIsAt(Endpoint endpoint) {
         try {
-            return Arrays.stream(InetAddress.getAllByName(endpoint.host()))
+            return HostResolver.system().addresses(endpoint.host()).stream()
                     .map(address -> new InetSocketAddress(address, endpoint.port()))
                     .allMatch(server -> Knock.at(server, "", LISTENING).isEmpty());
         } catch (UnknownHostException e) {

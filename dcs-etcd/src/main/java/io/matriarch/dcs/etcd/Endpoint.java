@@ -2,8 +2,8 @@ package io.matriarch.dcs.etcd;
 
 import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.net.HostResolver;
 import java.net.IDN;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -63,7 +63,9 @@ record Endpoint(boolean tls, String host, int port) {
 
     /** The name that the gRPC resolver takes; resolved anew with each connection. */
     String target() {
-        return isPlain() ? HostAddresses.grpcTarget(host + ":" + port) : OddNames.target(this);
+        return HostResolver.isAddress(host)
+                ? HostAddresses.grpcTarget(host + ":" + port)
+                : GrpcResolver.target(this);
     }
 
     /** Whether libraries that take URLs take this name. */
@@ -76,7 +78,7 @@ record Endpoint(boolean tls, String host, int port) {
         if (isPlain()) {
             return URI.create(url() + path);
         }
-        String address = InetAddress.getByName(host).getHostAddress();
+        String address = HostResolver.system().addresses(host).get(0).getHostAddress();
         String literal = HostAddresses.bracketed(address);
         return URI.create(new Endpoint(tls, literal, port).url() + path);
     }

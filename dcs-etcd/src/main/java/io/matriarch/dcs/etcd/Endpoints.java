@@ -1,6 +1,7 @@
 package io.matriarch.dcs.etcd;
 
 import io.matriarch.backend.CommaList;
+import io.matriarch.spi.net.HostResolver;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -65,16 +66,23 @@ final class Endpoints {
     }
 
     synchronized void configured(Collection<Endpoint> found) {
+        resolveAhead(found);
         configured = shuffled(found);
     }
 
     /** What the store names; an empty answer changes nothing. */
     synchronized void discovered(Collection<Endpoint> found) {
+        resolveAhead(found);
         if (found.isEmpty() || Set.copyOf(found).equals(Set.copyOf(discovered))) {
             return;
         }
         discovered = shuffled(found);
         LOG.info("discovered etcd endpoints: {}", CommaList.of(found));
+    }
+
+    /** DNS may be gone when an endpoint is first needed. Does not block. */
+    private static void resolveAhead(Collection<Endpoint> endpoints) {
+        endpoints.forEach(endpoint -> HostResolver.system().resolve(endpoint.host()));
     }
 
     /** Members of one cluster should not all use the same endpoint. */

@@ -5,11 +5,11 @@ import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
+import io.matriarch.spi.net.HostResolver;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -69,10 +69,10 @@ final class Topology {
             return Stream.of(endpoint);
         }
         try {
-            InetAddress[] all = InetAddress.getAllByName(unbracketed(endpoint.host()));
-            return all.length < 2
+            List<InetAddress> all = HostResolver.system().addresses(unbracketed(endpoint.host()));
+            return all.size() < 2
                     ? Stream.of(endpoint)
-                    : Arrays.stream(all).map(address -> at(endpoint, address));
+                    : all.stream().map(address -> at(endpoint, address));
         } catch (UnknownHostException e) {
             LOG.warn("could not resolve etcd host name {}: {}", endpoint.host(), e.getMessage());
             return Stream.of(endpoint);

@@ -178,6 +178,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                                 .intercept(new AppendReplyInterceptor(this::division))
                                 .intercept(
                                         new VoteInterceptor(this::voter, settings.electionMin())));
+        GrpcResolver.install();
         RaftServer.Builder builder = RaftServer.newBuilder();
         if (known) {
             builder.setGroup(group.with(settings.members()));

@@ -118,6 +118,7 @@ final class Wire implements AutoCloseable {
      * @param newest the group that all requests are addressed to
      */
     Wire(Optional<GrpcTlsConfig> security, Map<Address, Address> routes, NewestGroup newest) {
+        GrpcResolver.install();
         this.newest = newest;
         this.admin = new AdminCalls(this, newest, false);
         this.forwardedAdmin = new AdminCalls(this, newest, true);

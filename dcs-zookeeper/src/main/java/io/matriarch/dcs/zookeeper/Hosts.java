@@ -3,6 +3,7 @@ package io.matriarch.dcs.zookeeper;
 import io.matriarch.backend.Backoff;
 import io.matriarch.backend.Knock;
 import io.matriarch.spi.Ticker;
+import io.matriarch.spi.net.HostResolver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -96,6 +97,8 @@ final class Hosts implements HostProvider {
             Consumer<Duration> requestHandle) {
         this.servers = new ArrayList<>(servers);
         Collections.shuffle(this.servers);
+        // DNS may be gone when a server is first needed.
+        servers.forEach(server -> HostResolver.system().resolve(server.getHostString()));
         this.toldSize =
                 (int)
                         Math.max(
@@ -198,10 +201,10 @@ final class Hosts implements HostProvider {
         return said.map(text -> text.contains(Versions.NO_QUORUM)).orElse(true);
     }
 
-    private static InetSocketAddress resolved(InetSocketAddress server) {
+    static InetSocketAddress resolved(InetSocketAddress server) {
         try {
             // The name stays with the address: TLS compares it with the certificate.
-            InetAddress address = InetAddress.getByName(server.getHostString());
+            InetAddress address = HostResolver.system().addresses(server.getHostString()).get(0);
             return new InetSocketAddress(
                     InetAddress.getByAddress(server.getHostString(), address.getAddress()),
                     server.getPort());

@@ -69,7 +69,7 @@ final class Versions {
 
     private Server ask(InetSocketAddress host, String address, int millis) {
         try (Socket plain = new Socket()) {
-            InetSocketAddress server = new InetSocketAddress(host.getHostString(), host.getPort());
+            InetSocketAddress server = Hosts.resolved(host);
             if (server.isUnresolved()) {
                 throw new UnknownHostException("could not resolve host name");
             }

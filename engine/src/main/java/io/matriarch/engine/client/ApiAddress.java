@@ -4,7 +4,6 @@ import io.matriarch.engine.config.value.HostPort;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.UnknownHostException;
 
 /**
  * Where a REST API is. The JDK's HTTP client refuses host names that the name service knows very
@@ -44,9 +43,9 @@ record ApiAddress(String scheme, HostPort place) {
         return uri(place.asciiHost(), path);
     }
 
-    /** With the address that the name has at this moment. Waits for the name service. */
-    URI resolved(String path) throws UnknownHostException {
-        return uri(InetAddress.getByName(place.asciiHost()).getHostAddress(), path);
+    /** With this address as the host. */
+    URI at(InetAddress address, String path) {
+        return uri(address.getHostAddress(), path);
     }
 
     private URI uri(String host, String path) {

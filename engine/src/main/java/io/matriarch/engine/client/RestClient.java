@@ -8,7 +8,10 @@ import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.tls.TlsContexts;
+import io.matriarch.spi.net.HostResolver;
+import io.matriarch.spi.net.Resolution;
 import io.matriarch.spi.tls.NoTls;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
@@ -195,7 +198,7 @@ public final class RestClient implements MemberApi {
                             // The JDK's timeout ends with the headers, but a body can hang too.
                             exchange.cancel();
                             throw new CompletionException(
-                                    NoResponseException.of(to, failure, timeout));
+                                    NoResponseException.of(to, exchange.cause(failure), timeout));
                         });
     }
 
@@ -203,6 +206,18 @@ public final class RestClient implements MemberApi {
     private static final class Exchange {
         private Optional<CompletableFuture<?>> inFlight = Optional.empty();
         private boolean cancelled;
+        private volatile CompletableFuture<?> lookup = CompletableFuture.completedFuture(null);
+
+        CompletableFuture<Resolution> resolve(String host) {
+            CompletableFuture<Resolution> started = HostResolver.system().resolve(host);
+            lookup = started;
+            return started;
+        }
+
+        /** A timeout is the fault of DNS if the lookup has not ended. */
+        Throwable cause(Throwable failure) {
+            return lookup.isDone() ? failure : new UnknownHostException("the lookup timed out");
+        }
 
         synchronized <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> sending) {
             if (cancelled) {
@@ -224,32 +239,42 @@ public final class RestClient implements MemberApi {
             ApiAddress to, String path, Exchange exchange, Function<URI, HttpRequest> request) {
         int maxResponseBytes = operator ? MAX_RESPONSE_BYTES : InputLimits.MAX_BYTES;
         HttpResponse.BodyHandler<String> text = response -> new LimitedBody(maxResponseBytes);
+        String host = to.place().asciiHost();
         // The daemon waits neither for DNS nor for TLS to be set up.
-        if (to.isPlain() && (!isTls(to) || tlsClients.containsKey(ANY))) {
+        if (HostResolver.isAddress(host) && (!isTls(to) || tlsClients.containsKey(ANY))) {
             return exchange.begin(
-                    () -> clientOf(to).sendAsync(request.apply(to.named(path)), text));
+                    () -> clientOf(to, true).sendAsync(request.apply(to.named(path)), text));
         }
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            HttpClient client = clientOf(to);
-                            URI uri = to.isPlain() ? to.named(path) : resolved(to, path);
+        return exchange.resolve(host)
+                .thenComposeAsync(
+                        found -> {
+                            Optional<InetAddress> address = addressToUse(to, found);
+                            HttpClient client = clientOf(to, address.isEmpty());
+                            URI uri =
+                                    address.map(it -> to.at(it, path))
+                                            .orElseGet(() -> to.named(path));
                             return exchange.begin(() -> client.sendAsync(request.apply(uri), text));
                         },
-                        executor)
-                .thenCompose(sent -> sent);
+                        executor);
     }
 
-    private static URI resolved(ApiAddress to, String path) {
-        try {
-            return to.resolved(path);
-        } catch (UnknownHostException e) {
-            throw new CompletionException(e);
+    /**
+     * Empty if the URL can have the name, which a proxy may need. The JDK's client resolves that
+     * name again for each request, even on an open connection.
+     */
+    private static Optional<InetAddress> addressToUse(ApiAddress to, Resolution found) {
+        if (to.isPlain()) {
+            return found.fallback();
         }
+        if (found.addresses().isEmpty()) {
+            throw new CompletionException(new UnknownHostException(to.place().asciiHost()));
+        }
+        return Optional.of(found.addresses().get(0));
     }
 
-    private HttpClient clientOf(ApiAddress to) {
+    private HttpClient clientOf(ApiAddress to, boolean byName) {
         return isTls(to)
-                ? tlsClient(isInsecure() || to.isPlain() ? ANY : to.place().asciiHost())
+                ? tlsClient(isInsecure() || byName ? ANY : to.place().asciiHost())
                 : plainClient();
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.spi.net.HostResolver;
 import java.security.Security;
 import java.util.Optional;
 
@@ -32,9 +33,11 @@ public final class DnsCache {
                 NEGATIVE_TTL,
                 configured(NEGATIVE_TTL, "sun.net.inetaddr.negative.ttl").orElse("1"));
 
-        // Since Java 21: while lookups fail, the last address stays in use for this long.
+        // While lookups fail, the last address stays in use for this long. HostResolver reads it.
+        // Since Java 21 the runtime does too, which covers libraries that do their own lookups.
+        String stale = Long.toString(HostResolver.DEFAULT_STALE_TTL.toSeconds());
         Security.setProperty(
-                STALE_TTL, configured(STALE_TTL, "sun.net.inetaddr.stale.ttl").orElse("30"));
+                STALE_TTL, configured(STALE_TTL, "sun.net.inetaddr.stale.ttl").orElse(stale));
     }
 
     /** Java itself ignores {@code -Dname}, but that is what operators usually write. */

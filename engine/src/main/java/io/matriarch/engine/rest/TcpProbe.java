@@ -1,7 +1,9 @@
 package io.matriarch.engine.rest;
 
 import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.spi.net.HostResolver;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -33,7 +35,8 @@ final class TcpProbe {
     private static boolean connect(String url, int millis) {
         try (Socket socket = new Socket()) {
             HostPort address = HostPort.ofUrl(url, 0);
-            socket.connect(new InetSocketAddress(address.asciiHost(), address.port()), millis);
+            InetAddress host = HostResolver.system().addresses(address.asciiHost()).get(0);
+            socket.connect(new InetSocketAddress(host, address.port()), millis);
             return true;
         } catch (IOException | IllegalArgumentException e) {
             LOG.debug("could not connect to {}: {}", url, e.getMessage());

@@ -18,6 +18,7 @@ import io.matriarch.postgres.server.LeaseNote;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.FallbackAddresses;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -167,7 +168,9 @@ public final class ReplicaCreator {
         PostgresConfig config = installation.get().config();
         return memberFiles
                 .passwords()
-                .forCommandLine(Addresses.remote(config, url.get(), config.replication()));
+                .forCommandLine(
+                        FallbackAddresses.add(
+                                Addresses.remote(config, url.get(), config.replication())));
     }
 
     /** Booleans look to scripts as they always have. */

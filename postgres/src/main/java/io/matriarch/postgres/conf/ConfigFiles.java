@@ -202,7 +202,8 @@ public final class ConfigFiles {
             throws IOException {
         Map<String, String> recoveryValues =
                 recovery.standby()
-                        ? recoveryParameters.build(role, recovery.upstream())
+                        ? recoveryParameters.build(
+                                role, recovery.upstream(), configuredConnInfo().orElse(""))
                         : recovery.parameters();
         return reserve.update(main(), render(values, recoveryValues));
     }

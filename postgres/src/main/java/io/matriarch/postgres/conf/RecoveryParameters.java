@@ -13,6 +13,7 @@ import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.FallbackAddresses;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,8 +62,13 @@ public final class RecoveryParameters {
         this.memberFiles = memberFiles;
     }
 
-    /** Also writes the password file that primary_conninfo names. */
-    Map<String, String> build(Role role, Optional<Upstream> upstream) throws IOException {
+    /**
+     * Also writes the password file that primary_conninfo names.
+     *
+     * @param written the primary_conninfo that the file has now
+     */
+    Map<String, String> build(Role role, Optional<Upstream> upstream, String written)
+            throws IOException {
         PostgresConfig config = installation.get().config();
         int major = installation.get().directory().major();
         Map<String, String> values = new LinkedHashMap<>();
@@ -77,7 +83,7 @@ public final class RecoveryParameters {
         Optional<Upstream> other =
                 upstream.filter(each -> !each.member().equals(installation.get().memberName()));
         if (other.filter(each -> !each.connUrl().isEmpty()).isPresent()) {
-            values.put("primary_conninfo", connInfo(config, other.get(), major));
+            values.put("primary_conninfo", connInfo(config, other.get(), major, written));
             slot(config, role, other.get())
                     .ifPresent(name -> values.put("primary_slot_name", name));
         }
@@ -136,7 +142,7 @@ public final class RecoveryParameters {
                         || PostgresFeature.PROMOTE_TRIGGER_FILE.isIn(major));
     }
 
-    private String connInfo(PostgresConfig config, Upstream upstream, int major)
+    private String connInfo(PostgresConfig config, Upstream upstream, int major, String written)
             throws IOException {
         Map<String, String> keys =
                 Addresses.remote(config, upstream.connUrl(), config.replication());
@@ -144,6 +150,10 @@ public final class RecoveryParameters {
         keys.putIfAbsent("sslmode", "prefer");
         keys.putIfAbsent("gssencmode", "prefer");
         keys.putIfAbsent("channel_binding", "prefer");
+        // Without a reload, an address would stay in effect after the upstream has moved.
+        if (PostgresFeature.RELOADABLE_PRIMARY_CONNINFO.isIn(major)) {
+            keys = FallbackAddresses.add(keys, ConnInfo.read(written));
+        }
         return ConnInfo.write(memberFiles.passwords().forServer(keys), major);
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.postgres.monitor;
 
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.spi.net.HostResolver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -69,7 +70,9 @@ final class ConnectionProbe {
             Path file = Path.of(server.sockets(), ".s.PGSQL." + server.port());
             return SocketChannel.open(UnixDomainSocketAddress.of(file));
         }
-        InetSocketAddress address = new InetSocketAddress(host(), server.port());
+        InetSocketAddress address =
+                new InetSocketAddress(
+                        HostResolver.system().addresses(host()).get(0), server.port());
         while (ProcFs.exists(server.pid())) {
             SocketChannel channel = SocketChannel.open();
             try {

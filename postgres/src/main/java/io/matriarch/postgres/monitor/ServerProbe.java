@@ -8,6 +8,8 @@ import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.net.HostResolver;
+import io.matriarch.spi.net.Resolution;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -92,10 +94,17 @@ public final class ServerProbe {
                 : ServerState.PRIMARY;
     }
 
-    /** The JDBC driver tries only the first address of a host name. */
+    /**
+     * The JDBC driver tries only the first address of a host name. A refusal at the last known
+     * address proves nothing, because the server may have moved.
+     */
     private static boolean refuses(String host, int port) {
+        Resolution found = HostResolver.system().resolveQuickly(host).join();
+        if (found.failure().isPresent()) {
+            return false;
+        }
         try {
-            for (InetAddress address : InetAddress.getAllByName(host)) {
+            for (InetAddress address : found.addresses()) {
                 try (Socket socket = new Socket()) {
                     socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
                     return false;

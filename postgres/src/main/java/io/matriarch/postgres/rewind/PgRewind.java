@@ -15,6 +15,7 @@ import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.FallbackAddresses;
 import io.matriarch.postgres.sql.LoginTriggers;
 import io.matriarch.postgres.sql.SessionSettings;
 import java.io.IOException;
@@ -72,7 +73,9 @@ final class PgRewind {
                 memberFiles
                         .passwords()
                         .forCommandLine(
-                                Addresses.remote(config, leader.connUrl().orElseThrow(), login));
+                                FallbackAddresses.add(
+                                        Addresses.remote(
+                                                config, leader.connUrl().orElseThrow(), login)));
         keys.put("target_session_attrs", "read-write");
         int major = installation.get().directory().major();
         String triggers = login.equals(config.superuser()) ? LoginTriggers.offOption(major) : "";

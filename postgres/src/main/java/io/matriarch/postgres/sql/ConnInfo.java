@@ -20,6 +20,7 @@ public final class ConnInfo {
                     "passfile",
                     "password",
                     "host",
+                    "hostaddr",
                     "port",
                     "sslmode",
                     "sslcompression",

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import org.postgresql.Driver;
 import org.postgresql.PGConnection;
 import org.postgresql.PGProperty;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens JDBC connections from libpq keys, and quotes what cannot be a parameter. */
 public final class Sql {
@@ -27,6 +29,7 @@ public final class Sql {
     /** The application name of a connection that only tests whether a standby could stream. */
     public static final String REPLICATION_CHECK = "Matriarch (replication check)";
 
+    private static final Logger LOG = LoggerFactory.getLogger(Sql.class);
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final Duration LONG_LOGIN = Duration.ofSeconds(15);
     private static final String CONNECT_TIMEOUT = "connect_timeout";
@@ -251,6 +254,44 @@ public final class Sql {
     }
 
     private static Connection connect(Map<String, String> keys, Properties properties)
+            throws SQLException {
+        String host = keys.getOrDefault("host", "localhost");
+        boolean local = host.startsWith("/") || host.equals("localhost");
+        String addresses = local ? null : FallbackAddresses.add(keys).get(FallbackAddresses.KEY);
+        return addresses == null
+                ? connectByName(keys, properties)
+                : connectByAddress(keys, addresses.split(",", -1), properties);
+    }
+
+    /** Tries the hosts in turn, because a socket factory cannot tell them apart. */
+    private static Connection connectByAddress(
+            Map<String, String> keys, String[] addresses, Properties properties)
+            throws SQLException {
+        String[] hosts = keys.get("host").split(",");
+        String[] ports = keys.getOrDefault("port", "5432").split(",");
+        for (int i = 0; ; i++) {
+            Map<String, String> one = new HashMap<>(keys);
+            one.put("host", hosts[i]);
+            one.put("port", ports[ports.length == hosts.length ? i : 0]);
+            Properties own = (Properties) properties.clone();
+            if (hosts.length > 1) {
+                PGProperty.TARGET_SERVER_TYPE.set(own, "primary");
+            }
+            if (!addresses[i].isEmpty()) {
+                AddressSocketFactory.set(own, addresses[i]);
+            }
+            try {
+                return connectByName(one, own);
+            } catch (SQLException e) {
+                if (i == hosts.length - 1) {
+                    throw e;
+                }
+                LOG.debug("could not connect to {}: {}", hosts[i], e.getMessage());
+            }
+        }
+    }
+
+    private static Connection connectByName(Map<String, String> keys, Properties properties)
             throws SQLException {
         String host = keys.getOrDefault("host", "localhost");
         boolean socket = host.startsWith("/");

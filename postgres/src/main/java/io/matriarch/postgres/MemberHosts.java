@@ -1,0 +1,38 @@
+package io.matriarch.postgres;
+
+import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.postgres.sql.FallbackAddresses;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resolves the host names of all members in each HA loop cycle. A standby needs the address of
+ * another standby only in a failover, when DNS may be gone. And {@code primary_conninfo} needs the
+ * address before the connection breaks, because a promotion waits for the WAL receiver's lookup.
+ */
+final class MemberHosts {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberHosts.class);
+
+    private MemberHosts() {}
+
+    /** Waits at most 0.5 s. */
+    static void resolve(ClusterView view) {
+        FallbackAddresses.resolve(
+                view.members().values().stream()
+                        .flatMap(it -> Stream.concat(it.apiUrl().stream(), it.connUrl().stream()))
+                        .flatMap(MemberHosts::host)
+                        .distinct()
+                        .toList());
+    }
+
+    private static Stream<String> host(String url) {
+        try {
+            return Stream.of(HostPort.ofUrl(url, 1).asciiHost());
+        } catch (IllegalArgumentException e) {
+            LOG.debug("ignoring the invalid address of a member: {}", e.getMessage());
+            return Stream.empty();
+        }
+    }
+}
