@@ -22,6 +22,7 @@ import io.matriarch.postgres.lifecycle.StartupGuard;
 import io.matriarch.postgres.server.DirectoryLock;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.net.HostResolver;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -285,6 +286,7 @@ public final class Main implements Callable<Integer> {
 
     static int guarded(Running running) {
         Logs.early();
+        HostResolver.system().enableLogging();
         try {
             return running.run();
         } catch (ConfigException | DcsException.Misconfigured | StartFailure e) {

@@ -99,6 +99,7 @@ final class DnsCluster implements AutoCloseable {
         for (String member : MEMBERS) {
             startWriter(member);
         }
+        await("the first commit", () -> !commits().isEmpty());
     }
 
     void startDaemon(String member) throws IOException {

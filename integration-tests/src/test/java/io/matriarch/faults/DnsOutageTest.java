@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class DnsOutageTest {
     /** How long the cluster runs without DNS before the first change of roles. */
     private static final Duration OUTAGE =
-            Duration.ofSeconds(Long.getLong("matriarch.dnsOutageSeconds", 70));
+            Duration.ofSeconds(Long.getLong("matriarch.dnsOutageSeconds", 60));
 
     /** One wait for the DNS server would exceed this. */
     private static final Duration LONGEST_GAP = DnsCluster.LOOKUP_TIMEOUT.dividedBy(2);
@@ -55,8 +55,10 @@ class DnsOutageTest {
         String primary = cluster.awaitHealthy();
         String postmaster = cluster.query(primary, "select pg_postmaster_start_time()");
         long start = System.nanoTime();
+        cluster.withdrawNames();
+        Thread.sleep(OUTAGE.toMillis() / 2);
         cluster.freezeDns();
-        Thread.sleep(OUTAGE.toMillis());
+        Thread.sleep(OUTAGE.toMillis() / 2);
         assertThat(cluster.query(primary, "select pg_postmaster_start_time()"))
                 .as("start time of the primary%s", cluster.logs())
                 .isEqualTo(postmaster);

@@ -14,11 +14,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The lookups of one host name, and their last result. Thread-safe. */
 final class HostName {
-    private static final Logger LOG = LoggerFactory.getLogger(HostName.class);
     private static final Duration IN_USE = Duration.ofMinutes(1);
 
     /**
@@ -52,6 +50,7 @@ final class HostName {
 
     private final String host;
     private final Environment environment;
+    private final Supplier<Logger> log;
     private Resolution last = new Resolution(List.of(), Optional.empty());
     private Optional<Lookup> running = Optional.empty();
     private OptionalLong slowAt = OptionalLong.empty();
@@ -59,7 +58,8 @@ final class HostName {
     private long requestedAt;
     private long changes;
 
-    HostName(String host, Environment environment) {
+    HostName(String host, Environment environment, Supplier<Logger> log) {
+        this.log = log;
         this.host = host;
         this.environment = environment;
     }
@@ -162,9 +162,13 @@ final class HostName {
         }
         changes++;
         if (failure.isPresent()) {
-            LOG.warn("could not resolve host name {}", last.describe(host));
+            log.get().warn("could not resolve host name {}", last.describe(host));
         } else if (wasFailing) {
-            LOG.info("resolved host name \"{}\" to {}", host, addresses.get(0).getHostAddress());
+            log.get()
+                    .info(
+                            "resolved host name \"{}\" to {}",
+                            host,
+                            addresses.get(0).getHostAddress());
         }
     }
 

@@ -16,6 +16,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * Resolves host names, and keeps the last addresses of a name while its lookups fail or are slow.
@@ -43,6 +46,7 @@ public final class HostResolver {
 
     private final HostName.Environment environment;
     private final Map<String, HostName> names = new ConcurrentHashMap<>();
+    private volatile Logger log = NOPLogger.NOP_LOGGER;
 
     HostResolver(HostName.Environment environment) {
         this.environment = environment;
@@ -51,6 +55,14 @@ public final class HostResolver {
     /** The resolver of this process. */
     public static HostResolver system() {
         return SYSTEM;
+    }
+
+    /**
+     * From now on, logs when a name begins to fail and when it recovers. The daemon calls this.
+     * matriarchctl does not, because most of its commands set up no logging.
+     */
+    public void enableLogging() {
+        log = LoggerFactory.getLogger(HostResolver.class);
     }
 
     /** Whether the host is an IP address, which needs no lookup. */
@@ -107,7 +119,7 @@ public final class HostResolver {
     }
 
     private HostName name(String host) {
-        return names.computeIfAbsent(host, key -> new HostName(key, environment));
+        return names.computeIfAbsent(host, key -> new HostName(key, environment, () -> log));
     }
 
     private static CompletableFuture<Resolution> parsed(String address) {
