@@ -39,6 +39,11 @@ record RoutineDuties(
                         cycle -> true,
                         configuration::checkOwner),
                 new Duty(
+                        "the lookup of the members' host names",
+                        "resolve the members' host names",
+                        cycle -> true,
+                        cycle -> cycle.view().ifPresent(MemberHosts::resolve)),
+                new Duty(
                         "the update of the configuration files",
                         "write the configuration files",
                         cycle ->

@@ -17,6 +17,7 @@ import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.WalFetchState;
+import io.matriarch.spi.net.HostResolver;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -41,7 +42,8 @@ final class ServerConfiguration {
             Optional<StandbyNames> awaited,
             boolean failoverSlots,
             Optional<List<String>> slotList,
-            boolean capturesArchiver) {}
+            boolean capturesArchiver,
+            long dnsChanges) {}
 
     private final CurrentInstallation installation;
     private final PostmasterTracker tracker;
@@ -194,6 +196,7 @@ final class ServerConfiguration {
                 overrides.awaited(),
                 overrides.failoverSlots().isOn(),
                 overrides.failoverSlots().list(),
-                overrides.archiverOutput().isCapturing());
+                overrides.archiverOutput().isCapturing(),
+                HostResolver.system().changes());
     }
 }

@@ -18,12 +18,17 @@ import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.net.HostResolver;
+import io.matriarch.spi.net.Resolution;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -74,14 +79,39 @@ final class ExplainCommand extends CtlCommand {
     @Override
     Verdict act() {
         if (!check) {
-            return run();
+            return runAndReportDns();
         }
         try {
-            return run();
+            return runAndReportDns();
         } catch (CtlError | DcsException | ConfigException e) {
             // The usual exit code of an error, 1, would be taken for a mere warning.
             console().line("CRITICAL: could not check the cluster: " + CtlError.sentence(e));
             return Verdict.CRITICAL;
+        }
+    }
+
+    /** No member can report that the lookups of this host fail. */
+    private Verdict runAndReportDns() {
+        try {
+            return run();
+        } catch (CtlError | DcsException e) {
+            Map<String, Resolution> failures = HostResolver.system().failures();
+            if (failures.isEmpty()) {
+                throw e;
+            }
+            String names =
+                    failures.entrySet().stream()
+                            .map(
+                                    it ->
+                                            it.getKey()
+                                                    + " ("
+                                                    + it.getValue().failure().orElseThrow()
+                                                    + ")")
+                            .collect(Collectors.joining(", "));
+            throw new CtlError(
+                    "%s\nThis host cannot resolve these names through DNS [%s]: %s. Repair the DNS server or its records, or add the names to /etc/hosts on this host. Running members keep the last addresses, so the cluster may still work."
+                            .formatted(CtlError.sentence(e), ProblemCode.DNS_FAILING.key(), names),
+                    e);
         }
     }
 

@@ -15,6 +15,7 @@ import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
+import io.matriarch.spi.net.HostResolver;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,6 +84,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         virtualIp()
                 .flatMap(ip -> member.report().local().flatMap(ip::fault))
                 .ifPresent(faults::add);
+        DnsFault.of(HostResolver.system().failures()).ifPresent(faults::add);
         local.reloadError()
                 .map(place -> "error in the configuration: " + place)
                 .ifPresent(error -> faults.add(Fault.of(Fault.Kind.MEMBER_FILE, error)));

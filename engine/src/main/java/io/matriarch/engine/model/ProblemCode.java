@@ -13,6 +13,7 @@ import java.util.Optional;
 public enum ProblemCode {
     MULTIPLE_PRIMARIES(3),
     CERTIFICATE_EXPIRED(0),
+    DNS_FAILING(20),
     DCS_NO_QUORUM(5),
     DCS_UNREACHABLE(5),
     DCS_REFUSING_WRITES(3),

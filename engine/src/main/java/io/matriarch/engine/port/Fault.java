@@ -31,6 +31,8 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         MEMBER_FILE,
         DYNAMIC_CONFIG,
         FAILING_DUTY,
+        DNS_WITH_LAST_ADDRESSES,
+        DNS_WITHOUT_ADDRESS,
         MISSING_VIRTUAL_IP,
         MISPLACED_VIRTUAL_IP,
         STOPPED_VIRTUAL_IP_SERVICE,

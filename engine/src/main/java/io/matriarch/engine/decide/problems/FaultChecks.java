@@ -57,6 +57,12 @@ final class FaultChecks {
             case SERVER_FILE -> serverFile();
             case MEMBER_FILE -> memberFile();
             case DYNAMIC_CONFIG -> dynamicConfig();
+            case DNS_WITH_LAST_ADDRESSES ->
+                    dns(
+                            "%s cannot resolve host names through DNS, and uses their last addresses",
+                            "; until then, do not restart its daemon, which would lose these addresses");
+            case DNS_WITHOUT_ADDRESS ->
+                    dns("%s cannot resolve a host name through DNS, and has no address for it", "");
             case FAILING_DUTY -> failingDuty();
             case MISSING_VIRTUAL_IP -> VirtualIpChecks.missing(name);
             case MISPLACED_VIRTUAL_IP -> VirtualIpChecks.misplaced(name);
@@ -237,6 +243,13 @@ final class FaultChecks {
                         "the daemon of %s has rejected the dynamic configuration".formatted(name))
                 .withRemedy(
                         "correct the value with \"matriarchctl edit-config\"; until then, no other change of the dynamic configuration takes effect");
+    }
+
+    private Finding dns(String summary, String caution) {
+        return Finding.of(ProblemCode.DNS_FAILING, summary.formatted(name))
+                .withRemedy(
+                        "repair the DNS server or its records, or add the names to /etc/hosts on %s, which takes effect without a restart%s"
+                                .formatted(name, caution));
     }
 
     private Finding failingDuty() {

@@ -676,6 +676,8 @@ class ProblemChecksTest {
                         "before any restart"),
                 fault(Fault.Kind.DYNAMIC_CONFIG, "warning member_config_invalid", "edit-config"),
                 fault(Fault.Kind.MEMBER_FILE, "warning member_config_invalid", "reload demo a"),
+                fault(Fault.Kind.DNS_WITH_LAST_ADDRESSES, "warning dns_failing", "do not restart"),
+                fault(Fault.Kind.DNS_WITHOUT_ADDRESS, "warning dns_failing", "/etc/hosts"),
                 fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
                 fault(Fault.Kind.MISSING_VIRTUAL_IP, "critical virtual_ip_missing", "apply"),
                 fault(Fault.Kind.MISPLACED_VIRTUAL_IP, "critical virtual_ip_misplaced", "restart"),
