@@ -18,6 +18,7 @@ import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.WalFetchState;
+import io.matriarch.spi.net.HostResolver;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -43,7 +44,8 @@ final class ServerConfiguration {
             boolean failoverSlots,
             Optional<List<String>> slotList,
             boolean holdsArchiver,
-            boolean capturesArchiver) {}
+            boolean capturesArchiver,
+            long dnsChanges) {}
 
     private final CurrentInstallation installation;
     private final PostmasterTracker tracker;
@@ -213,6 +215,7 @@ final class ServerConfiguration {
                 overrides.failoverSlots().isOn(),
                 overrides.failoverSlots().list(),
                 ArchiveHold.isHeld(installation.get()),
-                overrides.archiverOutput().isCapturing());
+                overrides.archiverOutput().isCapturing(),
+                HostResolver.system().changes());
     }
 }

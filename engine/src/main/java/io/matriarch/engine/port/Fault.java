@@ -40,6 +40,8 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         HANGING_COMMAND,
         HANGING_PRE_PROMOTE,
         HANGING_RECOVERY_END,
+        DNS_WITH_LAST_ADDRESSES,
+        DNS_WITHOUT_ADDRESS,
         MISSING_VIRTUAL_IP,
         MISPLACED_VIRTUAL_IP,
         STOPPED_VIRTUAL_IP_SERVICE,

@@ -690,6 +690,8 @@ class ProblemChecksTest {
                 fault(Fault.Kind.HANGING_COMMAND, "critical command_hanging", "timeout"),
                 fault(Fault.Kind.HANGING_PRE_PROMOTE, "critical command_hanging", "election"),
                 fault(Fault.Kind.HANGING_RECOVERY_END, "critical command_hanging", "do not kill"),
+                fault(Fault.Kind.DNS_WITH_LAST_ADDRESSES, "warning dns_failing", "do not restart"),
+                fault(Fault.Kind.DNS_WITHOUT_ADDRESS, "warning dns_failing", "/etc/hosts"),
                 fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
                 fault(Fault.Kind.MISSING_VIRTUAL_IP, "critical virtual_ip_missing", "apply"),
                 fault(Fault.Kind.MISPLACED_VIRTUAL_IP, "critical virtual_ip_misplaced", "restart"),
