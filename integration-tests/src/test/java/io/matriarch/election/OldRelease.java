@@ -19,7 +19,9 @@ public enum OldRelease {
     /** The first release with a floor and a final position. */
     FOURTH("602306fa"),
     /** Release 0.2.0, the first with {@code apply}. */
-    FIFTH("2509132e");
+    FIFTH("2509132e"),
+    /** Release 0.3.0, the first with backups and a virtual IP address in {@code cluster.yml}. */
+    SIXTH("41ff4aca");
 
     private final String commit;
 

@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replacement of the CA that release 2509132e has begun. */
+/** A replacement of the CA that a release has begun. */
 class ReleaseCaReplacementTest {
-    private static final Path SAMPLE = Path.of("../dev/release-samples/2509132e");
-
-    @Test
-    void theNextStepSwitchesToTheAddedCa(@TempDir Path directory) throws Exception {
-        Files.copy(SAMPLE.resolve("generated/ca.key"), directory.resolve("ca.key"));
-        Files.copy(SAMPLE.resolve("new-ca/ca.crt"), directory.resolve("ca.crt"));
-        Files.copy(SAMPLE.resolve("new-ca/ca-next.key"), directory.resolve("ca-next.key"));
+    @ParameterizedTest
+    @ValueSource(strings = {"2509132e", "41ff4aca"})
+    void theNextStepSwitchesToTheAddedCa(String release, @TempDir Path directory) throws Exception {
+        Path sample = Path.of("../dev/release-samples", release);
+        Files.copy(sample.resolve("generated/ca.key"), directory.resolve("ca.key"));
+        Files.copy(sample.resolve("new-ca/ca.crt"), directory.resolve("ca.crt"));
+        Files.copy(sample.resolve("new-ca/ca-next.key"), directory.resolve("ca-next.key"));
 
         CaFiles begun = CaFiles.read(directory);
         CaFiles switched = begun.after(Renewal.SWITCH_CA, "throwaway", Instant.EPOCH);

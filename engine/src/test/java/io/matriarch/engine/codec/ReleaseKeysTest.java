@@ -6,6 +6,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.RestoreTestResult;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,7 +63,8 @@ class ReleaseKeysTest {
         "8fb68d3f, true, false",
         "defdaa03, true, true",
         "602306fa, true, true",
-        "2509132e, true, true"
+        "2509132e, true, true",
+        "41ff4aca, true, true"
     })
     void theClusterAfterASwitchover(String release, boolean synchronous, boolean terms)
             throws IOException {
@@ -89,8 +92,13 @@ class ReleaseKeysTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"602306fa, 88093752", "2509132e, 88093864"})
-    void theFloorTheSitesAndTheLogicalSlots(String release, long lsn) throws IOException {
+    @CsvSource({
+        "602306fa, 88093752, 88093184",
+        "2509132e, 88093864, 88093184",
+        "41ff4aca, 88093640, 88093640"
+    })
+    void theFloorTheSitesAndTheLogicalSlots(String release, long lsn, long inTerm)
+            throws IOException {
         ClusterView view = view(keys(release + "/keys.txt"));
         Floor floor = view.status().floor().orElseThrow();
         assertThat(view.systemId()).contains(floor.systemId());
@@ -103,13 +111,12 @@ class ReleaseKeysTest {
         assertThat(view.status().logicalSlots().required()).containsExactly("changes");
 
         Member leader = view.members().get("pg2");
-        assertThat(leader.term().orElseThrow().floor().orElseThrow().bytes())
-                .isEqualTo(88_093_184L);
+        assertThat(leader.term().orElseThrow().floor().orElseThrow().bytes()).isEqualTo(inTerm);
         assertThat(leader.site()).contains("east");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"602306fa", "2509132e"})
+    @ValueSource(strings = {"602306fa", "2509132e", "41ff4aca"})
     void theProgressOfARestore(String release) throws IOException {
         ClusterView view = view(keys(release + "/keys-restored.txt"));
         MaintenanceRun run = MaintenanceRunCodec.read(view).orElseThrow();
@@ -123,7 +130,7 @@ class ReleaseKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theProgressOfAMajorUpgrade(String release) throws IOException {
         MaintenanceRun run =
                 MaintenanceRunCodec.read(view(keys(release + "/keys-upgraded.txt"))).orElseThrow();
@@ -131,6 +138,20 @@ class ReleaseKeysTest {
         assertThat(run.steps()).hasSize(7).allMatch(MaintenanceRun.Step::done);
         assertThat(run.steps().get(2).title()).isEqualTo("run pg_upgrade --link on pg1");
         assertThat(run.owner()).isEmpty();
+    }
+
+    @Test
+    void aHostDefectAndAFailedRestoreTest() throws IOException {
+        ClusterView view = view(keys("41ff4aca/keys-failures.txt"));
+        HostDefect defect = view.members().get("pg1").defects().orElseThrow().get(0);
+        assertThat(defect.code()).isEqualTo("file_missing");
+        assertThat(defect.stopsLogins()).isFalse();
+        assertThat(defect.need()).contains("/var/tmp/sample/lost.so");
+
+        RestoreTestResult test = RestoreTestResult.in(view.config().orElseThrow());
+        assertThat(test.failures()).isEqualTo(1);
+        assertThat(test.error().orElseThrow()).contains("base.tar");
+        assertThat(test.lastFailure().orElseThrow()).isAfter(test.lastSuccess().orElseThrow());
     }
 
     /** If a field were lost or misread, it would differ when the key is written again. */
@@ -146,7 +167,11 @@ class ReleaseKeysTest {
                 "602306fa/keys-upgraded.txt",
                 "2509132e/keys.txt",
                 "2509132e/keys-restored.txt",
-                "2509132e/keys-upgraded.txt"
+                "2509132e/keys-upgraded.txt",
+                "41ff4aca/keys.txt",
+                "41ff4aca/keys-restored.txt",
+                "41ff4aca/keys-failures.txt",
+                "41ff4aca/keys-upgraded.txt"
             })
     void everyFieldIsRead(String file) throws IOException {
         Map<String, String> keys = keys(file);

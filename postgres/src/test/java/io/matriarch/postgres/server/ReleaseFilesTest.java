@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A daemon starts on the files that each release has left in and beside the data directory. */
@@ -60,7 +62,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theDynamicConfiguration(String release) throws IOException {
         restore(release + "/pg2");
         assertThat(DynamicCache.read(data()))
@@ -70,7 +72,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theLeaseDeadline(String release) throws IOException {
         restore(release + "/pg2");
         long deadline = moveToThisBoot(LeaseNote.NAME);
@@ -82,14 +84,14 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theFilesOfFailsafeMode(String release) throws IOException {
         restore(release + "/pg2");
         assertThat(failsafe(start("pg2")).named()).isEqualTo(Map.of("pg1", PG1, "pg2", PG2));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theAcknowledgementOfTheLeader(String release) throws IOException {
         restore(release + "/pg1");
         long deadline = moveToThisBoot(FailsafeNotes.AGREEMENT);
@@ -100,7 +102,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theMarkersOfAnInterruptedBaseBackup(String release) throws IOException {
         restore(release + "/unfinished");
         assertThat(start("pg2").memberFiles.unfinished().leftBehind()).isTrue();
@@ -116,7 +118,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theTermAndTheMemberId(String release) throws IOException {
         restore(release + "/pg1");
         List<String> lines = Files.readAllLines(data().resolve("matriarch.term"));
@@ -131,17 +133,17 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"602306fa", "2509132e"})
-    void theFloorInTheTerm(String release) throws IOException {
+    @CsvSource({"602306fa, 88093184", "2509132e, 88093184", "41ff4aca, 88093640"})
+    void theFloorInTheTerm(String release, long floor) throws IOException {
         restore(release + "/pg1");
         Term term = start("pg1").memberFiles.termFile().inherited().orElseThrow();
-        assertThat(term.floor().orElseThrow().bytes()).isEqualTo(88_093_184L);
+        assertThat(term.floor().orElseThrow().bytes()).isEqualTo(floor);
         assertThat(term.path()).contains("/db/2024");
         assertThat(term.lease()).hasSeconds(60);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theOtherMembers(String release) throws IOException {
         restore(release + "/pg1");
         FormerMembersFile file = new FormerMembersFile(start("pg1").installation);
@@ -150,7 +152,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theWalDirectoryAndItsOwner(String release) throws IOException {
         restore(release + "/pg2");
         Path list = directory.resolve("data.external");
@@ -178,11 +180,20 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
     void theBinariesAfterAMajorUpgrade(String release) throws IOException {
         restore(release + "/upgraded/pg1");
         assertThat(start("pg1").installation.get().tool("postgres"))
                 .isEqualTo("/var/tmp/sample/new/bin/postgres");
+    }
+
+    @Test
+    void theFilesOfAnInterruptedRewind() throws IOException {
+        restore("41ff4aca/rewinding");
+        assertThat(new HalfRewound(start("pg1").installation).present()).isTrue();
+        new SetAsideFiles(start("pg1").installation.get()).restore();
+        assertThat(data().resolve("certs/root.crt")).hasContent("a file of root");
+        assertThat(directory.resolve("data.files-during-rewind")).doesNotExist();
     }
 
     private static FailsafeNotes failsafe(ServerParts parts) {

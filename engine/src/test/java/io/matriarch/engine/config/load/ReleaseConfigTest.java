@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
     "8fb68d3f, ON, 2",
     "defdaa03, ON, 3",
     "602306fa, ON, 4",
-    "2509132e, ON, 5"
+    "2509132e, ON, 5",
+    "41ff4aca, ON, 6"
 })
 class ReleaseConfigTest {
     private static final Map<String, String> ENVIRONMENT =

@@ -1,0 +1,7 @@
+package io.matriarch.election;
+
+class SixthReleaseUpgradeTest extends ReleaseUpgradeCases {
+    SixthReleaseUpgradeTest() {
+        super(OldRelease.SIXTH);
+    }
+}
