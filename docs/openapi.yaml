@@ -317,7 +317,7 @@ paths:
       responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
   /liveness:
     summary: The HA loop is running.
-    description: With ?process, the response header matriarch-process identifies the daemon's process.
+    description: With ?process, the response header matriarch-process identifies the daemon's process. A starting daemon sends ?process=ID&member=SCOPE/NAME, and a daemon with that name then reports the problem duplicate_member.
     get:
       operationId: getLiveness
       tags: [health]

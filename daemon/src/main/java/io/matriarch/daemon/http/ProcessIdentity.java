@@ -4,7 +4,11 @@ import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.client.RestResponse;
+import io.matriarch.engine.rest.RequestTarget;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -18,6 +22,7 @@ public final class ProcessIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessIdentity.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final String PARAMETER = "process";
+    private static final String MEMBER = "member";
     private static final String HEADER = "matriarch-process";
     private static final String ID = UUID.randomUUID().toString();
 
@@ -29,11 +34,16 @@ public final class ProcessIdentity {
 
     private ProcessIdentity() {}
 
-    /** Whether any server but this process responds at the address. Blocks for up to 3 s. */
-    public static boolean isOtherDaemon(RestClient client, String apiUrl) {
+    /**
+     * Whether any server but this process responds at the address. The request names this member,
+     * so that a daemon with the same name can report the duplicate. Blocks for up to 3 s.
+     */
+    public static boolean isOtherDaemon(
+            RestClient client, String apiUrl, String scope, String name) {
+        String member = URLEncoder.encode(scope + "/" + name, StandardCharsets.UTF_8);
+        String path = "/liveness?%s=%s&%s=%s".formatted(PARAMETER, ID, MEMBER, member);
         try {
-            return !ID.equals(
-                    client.get(apiUrl, "/liveness?" + PARAMETER, TIMEOUT).headers().get(HEADER));
+            return !ID.equals(client.get(apiUrl, path, TIMEOUT).headers().get(HEADER));
         } catch (NoResponseException e) {
             LOG.debug("no daemon responded at {}", apiUrl, e);
             return false;
@@ -59,6 +69,12 @@ public final class ProcessIdentity {
                 .flatMap(StatusDocument::patroni)
                 .map(daemon -> daemon.differsFrom(scope, name))
                 .orElse(NO_DAEMON.contains(response.status()));
+    }
+
+    /** Whether this is the check of another process that wants to run as this member. */
+    static boolean isFromDuplicate(RequestTarget target, String scope, String name) {
+        return target.parameter(PARAMETER).filter(id -> !id.equals(ID)).isPresent()
+                && target.parameter(MEMBER).equals(Optional.of(scope + "/" + name));
     }
 
     static Response addIfRequested(Request request, Response response) {

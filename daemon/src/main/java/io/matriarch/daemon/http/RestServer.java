@@ -65,6 +65,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
     private final StoreThreads threads = new StoreThreads();
     private final StoreChanges changes = new StoreChanges();
     private final ClusterStore store;
+    private final StatusEndpoints status;
     private final Overview overview;
     private final Routes routes;
     private final HttpServer server;
@@ -87,7 +88,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
         control = parts.control();
         store = parts.store();
         FailsafeEndpoints failsafe = new FailsafeEndpoints(control, parts.ticker());
-        StatusEndpoints status =
+        status =
                 new StatusEndpoints(control, parts.freshness(), parts.ticker(), failsafe::isActive);
         ClusterEndpoints cluster =
                 new ClusterEndpoints(control, store, parts.parameters(), threads);
@@ -136,6 +137,13 @@ public final class RestServer implements DcsListener, AutoCloseable {
     public void serve(ProcedureRequests ofUpgrade, ProcedureRequests ofRestore) {
         upgrade.use(ofUpgrade);
         restore.use(ofRestore);
+    }
+
+    /**
+     * The IP address from which another daemon has just tried to start under this member's name.
+     */
+    public Optional<String> duplicateAddress() {
+        return status.duplicateAddress();
     }
 
     private static void addStatus(Routes routes, StatusEndpoints status) {

@@ -25,6 +25,7 @@ final class StatusEndpoints {
     private final Freshness freshness;
     private final Ticker ticker;
     private final BooleanSupplier failsafe;
+    private final DuplicateStarts duplicates;
     private volatile Optional<Told> told = Optional.empty();
 
     /** The parts of the status document that change between two reports. */
@@ -51,6 +52,7 @@ final class StatusEndpoints {
         this.freshness = freshness;
         this.ticker = ticker;
         this.failsafe = failsafe;
+        this.duplicates = new DuplicateStarts(ticker);
     }
 
     /** A load balancer's question; the body is for people. */
@@ -76,8 +78,16 @@ final class StatusEndpoints {
     }
 
     CompletionStage<Response> liveness(Request request) {
-        int code = HealthChecks.liveness(control.report(), ticker.nanos());
+        MemberReport report = control.report();
+        if (ProcessIdentity.isFromDuplicate(request.target(), report.scope(), report.name())) {
+            duplicates.record(request.peer());
+        }
+        int code = HealthChecks.liveness(report, ticker.nanos());
         return now(ProcessIdentity.addIfRequested(request, Response.bare(code)));
+    }
+
+    Optional<String> duplicateAddress() {
+        return duplicates.address();
     }
 
     CompletionStage<Response> readiness(Request request) {

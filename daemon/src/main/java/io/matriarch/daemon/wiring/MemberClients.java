@@ -32,7 +32,7 @@ final class MemberClients {
      */
     boolean isDuplicate(LocalConfig config, String apiUrl) {
         boolean mayBeReused = config.dcs().name().equals("kubernetes");
-        return ProcessIdentity.isOtherDaemon(client, apiUrl)
+        return ProcessIdentity.isOtherDaemon(client, apiUrl, config.scope().name(), config.name())
                 && !(mayBeReused
                         && ProcessIdentity.isUnrelatedServer(
                                 client, apiUrl, config.scope().name(), config.name()));
