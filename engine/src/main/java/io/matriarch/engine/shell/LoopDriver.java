@@ -99,7 +99,8 @@ final class LoopDriver implements Loop {
                         postgres.observation(),
                         this::situation,
                         new ProblemMonitor.DcsErrors(
-                                inputs.views::failure, books::publishingFailure));
+                                inputs.views::failure, books::publishingFailure),
+                        surveyed -> send(new Event.MembersSurveyed(surveyed)));
         explainer =
                 new Explainer(
                         scheduler,

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,7 @@ final class ProblemMonitor {
     private final ObservationPort postgres;
     private final Supplier<Optional<Situation>> situation;
     private final DcsErrors dcsErrors;
+    private final Consumer<Situation> onSurvey;
     private final ProblemLog log = new ProblemLog();
     private final List<CompletableFuture<Result>> requests = new ArrayList<>();
 
@@ -78,18 +80,21 @@ final class ProblemMonitor {
 
     /**
      * @param situation empty before the first observation of PostgreSQL
+     * @param onSurvey receives the situation with the responses of the other members
      */
     ProblemMonitor(
             Scheduler scheduler,
             PeerPort peers,
             ObservationPort postgres,
             Supplier<Optional<Situation>> situation,
-            DcsErrors dcsErrors) {
+            DcsErrors dcsErrors,
+            Consumer<Situation> onSurvey) {
         this.scheduler = scheduler;
         this.peers = peers;
         this.postgres = postgres;
         this.situation = situation;
         this.dcsErrors = dcsErrors;
+        this.onSurvey = onSurvey;
     }
 
     /** Starts the periodic checks. */
@@ -207,6 +212,9 @@ final class ProblemMonitor {
      */
     private void evaluate(Survey survey, boolean askedMembers) {
         Situation s = survey.appliedTo(situation.get().orElseThrow());
+        if (askedMembers) {
+            onSurvey.accept(s);
+        }
         ProblemFacts facts =
                 new ProblemFacts(
                         s,

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 
 /**
  * Collects fresh observations for problems, explanations and dry runs. They are kept apart from
- * those that decisions use. Runs once, on the HA loop's thread.
+ * those that decisions use; only the choice of synchronous standbys learns who did not respond.
+ * Runs once, on the HA loop's thread.
  */
 final class Survey {
     /** A member that has not responded after this time counts as unreachable. */

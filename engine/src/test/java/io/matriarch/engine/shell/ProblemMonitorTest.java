@@ -40,7 +40,8 @@ class ProblemMonitorTest implements DiagnosticsPort {
                     hanging(PeerPort.class),
                     hanging(ObservationPort.class),
                     () -> Optional.of(with(situation, "now", lane.nanos())),
-                    new ProblemMonitor.DcsErrors(() -> readError, Optional::empty));
+                    new ProblemMonitor.DcsErrors(() -> readError, Optional::empty),
+                    surveyed -> {});
 
     private static Situation streaming(Situation s) {
         TreeMap<String, Member> members = new TreeMap<>(s.cluster().members());

@@ -103,6 +103,7 @@ final class FaultKinds {
         return List.of(
                 of("crash-postgres MEMBER", c -> c.server().crash()),
                 flag("lack-locale", (tempo, on) -> tempo.lacksLocale = on),
+                flag("block-rest-api", (tempo, on) -> tempo.restApiBlocked = on),
                 flag("fail-start", (tempo, on) -> tempo.failsToStart = on),
                 flag("fail-pre-promote", (tempo, on) -> tempo.prePromoteFails = on),
                 flag("throttle-replication", (tempo, on) -> tempo.throttled = on),
@@ -214,6 +215,7 @@ final class FaultKinds {
     private static List<FaultKind> operator() {
         return List.of(
                 of("switchover MEMBER MEMBER", c -> c.faults().request(c.node(), c.secondNode())),
+                of("check-problems", c -> c.cluster().nodes().forEach(Node::checkProblems)),
                 of("add-poolers", c -> c.cluster().poolers().configure()),
                 of("busy-poolers", c -> c.cluster().poolers().setBusy(true))
                         .endedBy(c -> c.cluster().poolers().setBusy(false)),

@@ -38,8 +38,7 @@ final class ModelPeers implements PeerPort {
         RandomStream latency = node.noise("REST probe");
         long there = latency.millis(1, 15);
         long back = latency.chance(0.02) ? latency.millis(20, 1_500) : latency.millis(1, 15);
-        boolean silent =
-                peer.filter(p -> cluster.network().passes(node.name(), p.name())).isEmpty();
+        boolean silent = peer.filter(this::reaches).isEmpty();
         if (silent) {
             unanswered(budget, to);
             return;
@@ -54,12 +53,17 @@ final class ModelPeers implements PeerPort {
         AtomicBoolean told = new AtomicBoolean();
         lane.after(budget, () -> tell(told, Word.NONE, to));
         Optional<Node> peer = at(apiUrl);
-        if (peer.filter(p -> cluster.network().passes(node.name(), p.name())).isPresent()) {
+        if (peer.filter(this::reaches).isPresent()) {
             RandomStream latency = node.noise("failsafe request");
             long there =
                     latency.chance(0.02) ? node.hiccup(latency, 20, 4_000) : latency.millis(1, 15);
             world.after(there, () -> hear(peer.get(), question, word -> tell(told, word, to)));
         }
+    }
+
+    private boolean reaches(Node peer) {
+        return cluster.network().passes(node.name(), peer.name())
+                && !peer.server().tempo().restApiBlocked;
     }
 
     private Optional<Node> at(String apiUrl) {

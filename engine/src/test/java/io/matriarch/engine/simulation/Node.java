@@ -8,6 +8,7 @@ import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.StorePort;
+import io.matriarch.engine.shell.HaMember;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,6 +41,7 @@ final class Node {
     private long changedAt = NEVER;
     private boolean quickNetwork;
     private long bootedAt = NEVER;
+    private boolean checksProblems;
     private boolean leaving;
     private boolean peer;
 
@@ -303,6 +305,17 @@ final class Node {
                         });
         lane.afterEach(() -> lookAt(member));
         lane.execute(member::start);
+        if (checksProblems) {
+            checkProblems();
+        }
+    }
+
+    /** From now on, each daemon of this node runs the periodic checks for problems. */
+    void checkProblems() {
+        checksProblems = true;
+        if (isDaemonRunning() && control().orElse(null) instanceof HaMember member) {
+            member.monitorProblems(new StandbyRemedies.Diagnostics(cluster, this));
+        }
     }
 
     /** An operator does what the last words of a daemon ask for. */

@@ -67,6 +67,7 @@ final class RandomSchedule {
         ReplicationSeeds.planFaults(setup.noise(), generator, duration);
         DefectSeeds.planFaults(cluster, generator, setup.noise(), duration);
         ReaderSeeds.planFaults(setup.noise(), generator, duration);
+        ReachabilitySeeds.planFaults(setup.noise(), generator, duration);
         LeaseSeeds.planFaults(cluster, generator, setup.noise(), duration);
         generator.runFor(duration);
         generator.inject(FaultKinds.END);

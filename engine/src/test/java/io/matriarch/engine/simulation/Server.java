@@ -159,6 +159,8 @@ final class Server {
         /** The host lacks the locale of a database. */
         boolean lacksLocale;
 
+        boolean restApiBlocked;
+
         boolean prePromoteFails;
         boolean laggingReplication;
 

@@ -91,7 +91,7 @@ record StandbyRemedies(Cluster cluster) {
     }
 
     /** Models only the probe of the upstream. The problems are derived by the real code. */
-    private record Diagnostics(Cluster cluster, Node node) implements DiagnosticsPort {
+    record Diagnostics(Cluster cluster, Node node) implements DiagnosticsPort {
         @Override
         public void diagnoseServer(Consumer<ServerDiagnostics> to) {
             to.accept(

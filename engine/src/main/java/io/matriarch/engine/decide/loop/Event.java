@@ -61,6 +61,9 @@ public sealed interface Event {
     /** The term has been saved and published. */
     record TermAnnounced(Term term) implements Event {}
 
+    /** A check for problems has asked all other members. The situation has their responses. */
+    record MembersSurveyed(Situation surveyed) implements Event {}
+
     /** A write of {@code /sync} has ended. */
     record SyncWritten(SyncState value, StoreAnswer<Outcome<Version>> outcome) implements Event {}
 

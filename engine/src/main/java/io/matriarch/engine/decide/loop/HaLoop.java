@@ -71,6 +71,8 @@ public final class HaLoop {
             return memory.withTerms(it -> it.withMemberId(e.memberId()));
         } else if (event instanceof Event.TermAnnounced e) {
             return memory.withTerms(it -> it.withAnnounced(Optional.of(e.term())));
+        } else if (event instanceof Event.MembersSurveyed e) {
+            return memory.withSynchrony(memory.synchrony().surveyed(e.surveyed()));
         } else if (event instanceof Event.SyncWritten e) {
             return syncWritten(memory, e);
         } else if (event instanceof Event.InitializeClaimed e) {

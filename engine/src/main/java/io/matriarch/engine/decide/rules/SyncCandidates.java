@@ -53,16 +53,28 @@ public final class SyncCandidates {
             }
         }
         fit.sort(
-                Comparator.comparing((Candidate c) -> c.member().tags().nofailover())
+                Comparator.comparing((Candidate c) -> isUnreachable(c.member()))
+                        .thenComparing(c -> c.member().tags().nofailover())
                         .thenComparing(c -> c.defect() == HostDefect.Severity.STOPS_LOGINS)
                         .thenComparing(c -> -c.member().tags().syncPriority())
                         .thenComparing(Candidate::defect)
                         .thenComparing(c -> -STATES.indexOf(c.standby().state()))
                         .thenComparing(c -> c.standby().reached(), Comparator.reverseOrder())
                         .thenComparing(c -> c.member().name()));
-        return sites.select(fit.stream().map(Candidate::member).toList()).stream()
-                .map(Member::name)
-                .toList();
+        List<String> names = new ArrayList<>();
+        for (Member member : sites.select(fit.stream().map(Candidate::member).toList())) {
+            // Quorum mode lists all of these, so an unreachable one may only fill a missing place.
+            if (isUnreachable(member) && names.size() >= settings.nodeCount()) {
+                unfit.put(member.name(), "has a daemon that does not respond");
+            } else {
+                names.add(member.name());
+            }
+        }
+        return names;
+    }
+
+    private boolean isUnreachable(Member member) {
+        return s.memory().synchrony().reachability().isUnreachable(member.name());
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param mark the value that is enforced, and from which WAL position
  * @param markAfter an observation that began before this time sets no mark
  * @param heard how far each standby has come, and when that last changed or was all there is
+ * @param reachability the standbys whose daemons do not respond
  */
 public record Synchrony(
         Key key,
@@ -31,7 +32,8 @@ public record Synchrony(
         Optional<Asked> asked,
         Optional<Mark> mark,
         OptionalLong markAfter,
-        Map<String, Reached> heard) {
+        Map<String, Reached> heard,
+        StandbyReachability reachability) {
     static final Synchrony START =
             new Synchrony(
                     new Key(false, false, false, Optional.empty()),
@@ -40,7 +42,8 @@ public record Synchrony(
                     Optional.empty(),
                     Optional.empty(),
                     OptionalLong.empty(),
-                    Map.of());
+                    Map.of(),
+                    StandbyReachability.NONE);
 
     /**
      * How writing the sync key goes.
@@ -87,7 +90,8 @@ public record Synchrony(
                 asked,
                 mark(status, at),
                 markAfter,
-                hear(status, at));
+                hear(status, at),
+                reachability);
     }
 
     private Optional<Mark> mark(PostgresStatus status, long at) {
@@ -137,31 +141,47 @@ public record Synchrony(
     /** Another value may be in force between two looks, so standbys have to confirm anew. */
     public Synchrony telling(StandbyNames names, long now) {
         Optional<Asked> told = Optional.of(new Asked(names, now));
-        return new Synchrony(key, before, leavingSince, told, Optional.empty(), markAfter, heard);
+        return new Synchrony(
+                key, before, leavingSince, told, Optional.empty(), markAfter, heard, reachability);
     }
 
     /** A standby has lost what it had confirmed, so the standbys have to confirm again. */
     public Synchrony withoutMark(long now) {
         return new Synchrony(
-                key, before, leavingSince, asked, Optional.empty(), OptionalLong.of(now), heard);
+                key,
+                before,
+                leavingSince,
+                asked,
+                Optional.empty(),
+                OptionalLong.of(now),
+                heard,
+                reachability);
+    }
+
+    /** The other members have been asked for their status. */
+    public Synchrony surveyed(Situation s) {
+        return new Synchrony(
+                key, before, leavingSince, asked, mark, markAfter, heard, reachability.after(s));
     }
 
     public Synchrony leaving(OptionalLong since) {
-        return new Synchrony(key, before, since, asked, mark, markAfter, heard);
+        return new Synchrony(key, before, since, asked, mark, markAfter, heard, reachability);
     }
 
     /** This member writes itself into the key, and may have to take that back. */
     public Synchrony replacing(Optional<SyncState> old) {
-        return new Synchrony(key, old, leavingSince, asked, mark, markAfter, heard);
+        return new Synchrony(key, old, leavingSince, asked, mark, markAfter, heard, reachability);
     }
 
     /** The server may have acknowledged something: what the key said before does not hold. */
     public Synchrony opened() {
-        return new Synchrony(key, Optional.empty(), leavingSince, asked, mark, markAfter, heard);
+        return new Synchrony(
+                key, Optional.empty(), leavingSince, asked, mark, markAfter, heard, reachability);
     }
 
     private Synchrony with(Key next) {
-        return new Synchrony(next, before, leavingSince, asked, mark, markAfter, heard);
+        return new Synchrony(
+                next, before, leavingSince, asked, mark, markAfter, heard, reachability);
     }
 
     /** This member asks for the lease, because by this key it is fit to lead. */

@@ -8,6 +8,7 @@ import io.matriarch.engine.decide.state.ActionMemory;
 import io.matriarch.engine.decide.state.LeaderMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.StandbyReachability;
 import io.matriarch.engine.decide.state.Synchrony;
 import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.Lsn;
@@ -131,7 +132,8 @@ class SynchronousRulesTest {
                                     Optional.of(asked),
                                     Optional.of(mark),
                                     OptionalLong.empty(),
-                                    Map.of());
+                                    Map.of(),
+                                    StandbyReachability.NONE);
                     return leader(true)
                             .published("a", 0)
                             .awaiting(old, "b", 900, "c", 1000)
@@ -207,7 +209,8 @@ class SynchronousRulesTest {
                                 "b",
                                 new LeaderMemory.Reached(
                                         new Lsn(900),
-                                        Situations.NOW - Duration.ofSeconds(6).toNanos())));
+                                        Situations.NOW - Duration.ofSeconds(6).toNanos())),
+                        StandbyReachability.NONE);
         Decision decision =
                 leader(true)
                         .published("a", 0, "b")
