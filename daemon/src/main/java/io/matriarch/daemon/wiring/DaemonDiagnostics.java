@@ -33,7 +33,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
     private final PeerPort peers;
     private final LocalFile local;
     private final HaMember member;
-    private final Supplier<List<Fault>> poolers;
+    private final Supplier<List<Fault>> daemonFaults;
     private final CertificateMonitor certificates;
     private final BackupMonitor backups;
     private final VirtualIpMonitor virtualIp;
@@ -48,7 +48,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
             Dcs dcs,
             LocalFile local,
             HaMember member,
-            Supplier<List<Fault>> poolers,
+            Supplier<List<Fault>> daemonFaults,
             CertificateMonitor certificates,
             BackupMonitor backups,
             Ticker ticker) {
@@ -58,7 +58,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         this.peers = peers;
         this.local = local;
         this.member = member;
-        this.poolers = poolers;
+        this.daemonFaults = daemonFaults;
         this.certificates = certificates;
         this.backups = backups;
         this.virtualIp = new VirtualIpMonitor(ticker);
@@ -78,7 +78,7 @@ final class DaemonDiagnostics implements DiagnosticsPort {
     @Override
     public void diagnoseServer(Consumer<ServerDiagnostics> to) {
         backups.poll();
-        List<Fault> faults = new ArrayList<>(poolers.get());
+        List<Fault> faults = new ArrayList<>(daemonFaults.get());
         faults.addAll(certificates.poll(tlsFiles()));
         virtualIp()
                 .flatMap(ip -> member.report().local().flatMap(ip::fault))

@@ -10,6 +10,7 @@ import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.plugin.DcsProviders;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.PeerProbe;
 import io.matriarch.engine.shell.HaMember;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -305,10 +307,19 @@ public final class MemberProcess {
                 dcs,
                 local,
                 parts.member(),
-                () -> parts.poolers().faults(parts.member().report()),
+                () -> faults(parts),
                 certificates,
                 parts.backups(),
                 decision);
+    }
+
+    private static List<Fault> faults(Running parts) {
+        List<Fault> faults = new ArrayList<>(parts.poolers().faults(parts.member().report()));
+        parts.rest()
+                .duplicateAddress()
+                .map(address -> "a daemon at " + address + " has tried to start under this name")
+                .ifPresent(evidence -> faults.add(Fault.of(Fault.Kind.DUPLICATE_DAEMON, evidence)));
+        return faults;
     }
 
     private RestoreService restoreService(

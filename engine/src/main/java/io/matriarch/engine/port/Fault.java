@@ -31,6 +31,7 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         MEMBER_FILE,
         DYNAMIC_CONFIG,
         FAILING_DUTY,
+        DUPLICATE_DAEMON,
         MISSING_VIRTUAL_IP,
         MISPLACED_VIRTUAL_IP,
         STOPPED_VIRTUAL_IP_SERVICE,

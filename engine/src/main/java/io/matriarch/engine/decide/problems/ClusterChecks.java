@@ -36,6 +36,7 @@ final class ClusterChecks {
                     NO_PRIMARY,
                     MEMBER_UNREACHABLE,
                     MEMBER_DOWN,
+                    ProblemCode.DUPLICATE_MEMBER,
                     NO_FAILOVER_CANDIDATE);
 
     private static final String STILL_WRITES = ", but its PostgreSQL still accepts writes";
@@ -65,6 +66,7 @@ final class ClusterChecks {
             cluster.members().values().stream()
                     .filter(member -> !member.name().equals(s.me().name()))
                     .forEach(member -> otherMember(cluster, member).ifPresent(findings::add));
+            findings.addAll(DuplicateChecks.check(s));
             leadership(cluster).ifPresent(findings::add);
         } else if (facts.surveyed() && s.term().isPresent()) {
             findings.addAll(beforeFirstRead());
@@ -200,7 +202,7 @@ final class ClusterChecks {
                                             .withRemedy("read the log on " + name));
         }
         if (Problems.response(s, name).isEmpty()) {
-            return Optional.of(unreachable(member));
+            return Optional.of(DuplicateChecks.withStreamingAddress(s, unreachable(member)));
         }
         return silentAboutItself && !cluster.isLeader(name) && !Problems.replicates(member)
                 ? Optional.of(

@@ -58,6 +58,7 @@ final class FaultChecks {
             case MEMBER_FILE -> memberFile();
             case DYNAMIC_CONFIG -> dynamicConfig();
             case FAILING_DUTY -> failingDuty();
+            case DUPLICATE_DAEMON -> DuplicateChecks.refusedDaemon(name);
             case MISSING_VIRTUAL_IP -> VirtualIpChecks.missing(name);
             case MISPLACED_VIRTUAL_IP -> VirtualIpChecks.misplaced(name);
             case STOPPED_VIRTUAL_IP_SERVICE -> VirtualIpChecks.serviceDown(name);

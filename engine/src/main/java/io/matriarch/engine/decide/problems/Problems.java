@@ -25,6 +25,7 @@ public final class Problems {
     /** Only the leader checks these. A disk can be that of a witness. */
     private static final List<ProblemCode> OF_THE_LEADER =
             List.of(
+                    ProblemCode.DUPLICATE_MEMBER,
                     ProblemCode.NO_FAILOVER_CANDIDATE,
                     ProblemCode.RAFT_NO_SPARE_VOTER,
                     ProblemCode.RAFT_VOTER_SLOW,

@@ -250,6 +250,15 @@ final class Incident {
                                 paused));
     }
 
+    Incident walSender(String name, String address) {
+        return status(
+                it ->
+                        with(
+                                it,
+                                "senders",
+                                List.of(Map.of("application_name", name, "client_addr", address))));
+    }
+
     private Incident status(UnaryOperator<PostgresStatus> change) {
         local = state -> with(state, "status", state.status().map(change));
         return this;

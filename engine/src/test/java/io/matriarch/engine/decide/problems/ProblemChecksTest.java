@@ -677,6 +677,7 @@ class ProblemChecksTest {
                 fault(Fault.Kind.DYNAMIC_CONFIG, "warning member_config_invalid", "edit-config"),
                 fault(Fault.Kind.MEMBER_FILE, "warning member_config_invalid", "reload demo a"),
                 fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
+                fault(Fault.Kind.DUPLICATE_DAEMON, "warning duplicate_member", "systemctl disable"),
                 fault(Fault.Kind.MISSING_VIRTUAL_IP, "critical virtual_ip_missing", "apply"),
                 fault(Fault.Kind.MISPLACED_VIRTUAL_IP, "critical virtual_ip_misplaced", "restart"),
                 fault(
