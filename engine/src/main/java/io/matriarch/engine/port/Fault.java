@@ -42,6 +42,7 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         HANGING_RECOVERY_END,
         DNS_WITH_LAST_ADDRESSES,
         DNS_WITHOUT_ADDRESS,
+        DUPLICATE_DAEMON,
         MISSING_VIRTUAL_IP,
         MISPLACED_VIRTUAL_IP,
         STOPPED_VIRTUAL_IP_SERVICE,

@@ -73,6 +73,7 @@ final class FaultChecks {
             case HANGING_PRE_PROMOTE -> DependencyChecks.hangingPrePromote(name);
             case HANGING_RECOVERY_END -> DependencyChecks.hangingRecoveryEnd(name);
             case HANGING_COMMAND -> DependencyChecks.hangingCommand(name).criticalIf(s.named());
+            case DUPLICATE_DAEMON -> DuplicateChecks.refusedDaemon(name);
             case MISSING_VIRTUAL_IP -> VirtualIpChecks.missing(name);
             case MISPLACED_VIRTUAL_IP -> VirtualIpChecks.misplaced(name);
             case STOPPED_VIRTUAL_IP_SERVICE -> VirtualIpChecks.serviceDown(name);

@@ -693,6 +693,7 @@ class ProblemChecksTest {
                 fault(Fault.Kind.DNS_WITH_LAST_ADDRESSES, "warning dns_failing", "do not restart"),
                 fault(Fault.Kind.DNS_WITHOUT_ADDRESS, "warning dns_failing", "/etc/hosts"),
                 fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
+                fault(Fault.Kind.DUPLICATE_DAEMON, "warning duplicate_member", "systemctl disable"),
                 fault(Fault.Kind.MISSING_VIRTUAL_IP, "critical virtual_ip_missing", "apply"),
                 fault(Fault.Kind.MISPLACED_VIRTUAL_IP, "critical virtual_ip_misplaced", "restart"),
                 fault(
