@@ -1,5 +1,5 @@
 /*
- * matriarch-relay keeps a log reader that hangs, such as journald, from blocking PostgreSQL or a script. Decision 0096 has the reasons.
+ * matriarch-relay keeps a log reader that hangs, such as journald, from blocking PostgreSQL or a script. Decision 0092 has the reasons.
  *
  *     matriarch-relay PROGRAM ARGUMENT...
  *
