@@ -2,7 +2,9 @@ package io.matriarch.postgres;
 
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.OtherSite;
 import io.matriarch.postgres.sql.FallbackAddresses;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,12 +19,23 @@ final class MemberHosts {
 
     private MemberHosts() {}
 
-    /** Waits at most 0.5 s. */
-    static void resolve(ClusterView view) {
-        FallbackAddresses.resolve(
-                view.members().values().stream()
+    /**
+     * Waits at most 0.5 s.
+     *
+     * @param site the primary cluster, if this is a standby cluster
+     */
+    static void resolve(Optional<ClusterView> view, Optional<OtherSite> site) {
+        Stream<String> members =
+                view.stream()
+                        .flatMap(cluster -> cluster.members().values().stream())
                         .flatMap(it -> Stream.concat(it.apiUrl().stream(), it.connUrl().stream()))
-                        .flatMap(MemberHosts::host)
+                        .flatMap(MemberHosts::host);
+        FallbackAddresses.resolve(
+                Stream.concat(
+                                members,
+                                site.stream()
+                                        .flatMap(it -> it.hosts().stream())
+                                        .filter(host -> !host.startsWith("/")))
                         .distinct()
                         .toList());
     }

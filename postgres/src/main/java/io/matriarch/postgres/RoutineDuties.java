@@ -45,7 +45,7 @@ record RoutineDuties(
                         "the lookup of the members' host names",
                         "resolve the members' host names",
                         cycle -> true,
-                        cycle -> cycle.view().ifPresent(MemberHosts::resolve)),
+                        cycle -> MemberHosts.resolve(cycle.view(), cycle.settings().otherSite())),
                 new Duty(
                         "the update of the configuration files",
                         "write the configuration files",

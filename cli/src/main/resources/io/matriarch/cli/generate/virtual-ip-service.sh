@@ -71,8 +71,10 @@ read_routes() {
     while read -r route; do
         if [[ $route = "local ${address%/*} "* ]]; then
             present=yes
-        elif [[ $route != *' table '* && $route != *' linkdown'* && $route =~ $direct ]] && ((BASH_REMATCH[1] > bits)); then
-            bits=${BASH_REMATCH[1]} device=${BASH_REMATCH[2]}
+        elif [[ $route != *' table '* && $route =~ $direct ]] && ((BASH_REMATCH[1] >= bits)); then
+            ((BASH_REMATCH[1] == bits)) || bits=${BASH_REMATCH[1]} device=''
+            # If this link is down, a larger network, such as that of a VPN, does not take its place.
+            [[ -n $device || $route = *' linkdown'* ]] || device=${BASH_REMATCH[2]}
         fi
     done <<<"$routes"
 }

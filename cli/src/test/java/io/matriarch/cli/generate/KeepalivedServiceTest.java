@@ -85,6 +85,7 @@ class KeepalivedServiceTest {
             10.0.0.0/24 dev bond0 scope link~10.0.0.0/8 dev eth0 scope link              | bond0
             10.0.0.0/24 dev eth0 scope link linkdown~10.0.0.0/24 dev eth1 scope link     | eth1
             10.0.0.0/25 dev tun0 table 7 scope link~10.0.0.0/24 dev eth1 scope link      | eth1
+            10.0.0.0/24 dev eth0 scope link linkdown~10.0.0.0/8 dev wg0 scope link       | ''
             10.0.0.0/24 dev eth0 scope link~local 10.0.0.9 dev eth0 table local          | eth0 yes
             10.0.0.0/24 via 10.1.0.1 dev eth0~default dev tun0 scope link                | ''
             """)

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param watchdogFailed it requires a watchdog and has none
  * @param patroni its daemon is not one of Matriarch
  * @param election empty for Patroni and for older releases
- * @param problems those that it has found; no decision depends on them
+ * @param problems those that it has found; only the choice of synchronous standbys depends on them
  * @param sender who it says that it is
  * @param hasVirtualIp its host has the virtual IP address; no decision depends on that
  */

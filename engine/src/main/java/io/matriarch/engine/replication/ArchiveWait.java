@@ -66,7 +66,8 @@ public sealed interface ArchiveWait {
         /** Two of PostgreSQL's attempts to stream. */
         static final Duration PAUSE = Duration.ofSeconds(10);
 
-        private static final int MAX_DOUBLINGS = 10;
+        /** A hung archive delays streaming by the whole timeout when the primary returns. */
+        private static final int MAX_DOUBLINGS = 5;
 
         private Optional<String> leader = Optional.empty();
         private OptionalLong pausedAt = OptionalLong.empty();

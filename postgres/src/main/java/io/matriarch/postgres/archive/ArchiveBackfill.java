@@ -159,7 +159,8 @@ public final class ArchiveBackfill {
         TimelinePlaceholders.installHistory(
                 installation.get().files(), installation.get().dataPath(), 1, timeline, text);
         ShortTimelines.restoreSegments(installation.get(), directory, current);
-        if (!releaseHold(archive, text)) {
+        HistoryBackfill history = new HistoryBackfill(installation, archive, current);
+        if (!releaseHold(archive, history)) {
             return false;
         }
         dequeueInheritedFiles(archive);
@@ -168,7 +169,6 @@ public final class ArchiveBackfill {
             return false;
         }
         files.create();
-        HistoryBackfill history = new HistoryBackfill(installation, archive, current);
         if (!archive.isReadable()) {
             history.offerAncestors();
             log.warn(
@@ -179,20 +179,22 @@ public final class ArchiveBackfill {
         return fillGaps(history, new SegmentBackfill(installation, archive, directory, current));
     }
 
-    /** Lets PostgreSQL archive, unless the archive has another timeline with the same number. */
-    private boolean releaseHold(BackfillArchive archive, String history) throws IOException {
+    /**
+     * Lets PostgreSQL archive, unless the archive has another timeline with the same number. An
+     * archive that refuses connections also seems to lack the file, so the hold ends only when the
+     * file has been archived directly after the check.
+     */
+    private boolean releaseHold(BackfillArchive archive, HistoryBackfill history)
+            throws IOException {
         if (!ArchiveHold.isHeld(installation.get())) {
             return true;
         }
-        if (archive.isReadable()
-                && archive.confirmedHistory(timeline)
-                        .filter(it -> !it.equals(history))
-                        .isPresent()) {
+        if (archive.isReadable() && !history.archiveCurrentUnlessTaken()) {
             reportConflict();
             return false;
         }
         Files.delete(ArchiveHold.file(installation.get()));
-        log.info("the WAL archive responds again, and has no other timeline {}", timeline);
+        log.info("resumed archiving of timeline {}", timeline);
         return true;
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.PostmasterTracker;
@@ -53,7 +54,7 @@ final class BackfillArchive {
         this.tracker = tracker;
         this.lifecycle = lifecycle;
         this.files = new BackfillFiles(installation);
-        this.archiveCommand = archiveCommand;
+        this.archiveCommand = archiveCommand.replace(ArchiveHold.PREFIX, "");
         this.restoreCommand = RestoreCommand.of(installation.get().config());
         this.cancellation = cancellation;
         this.archive = new WalArchive(installation, "primary");
@@ -101,8 +102,13 @@ final class BackfillArchive {
     void dequeueIfArchived(String name) throws IOException {
         Path file = files.wal().resolve(name);
         if (isQueued(name) && archive.hasCopyOf(file, COMMAND_LIMIT, cancellation)) {
-            archive.markArchived(file);
+            dequeue(name);
         }
+    }
+
+    /** Takes a file that is in the archive out of the archiver's queue. */
+    void dequeue(String name) throws IOException {
+        archive.markArchived(files.wal().resolve(name));
     }
 
     /** Archives a copy in {@link BackfillFiles#outgoing}, and deletes it. */

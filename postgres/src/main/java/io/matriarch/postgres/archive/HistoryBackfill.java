@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,18 @@ final class HistoryBackfill {
             offer(current.number());
         }
         return requireCurrent().equals(text(current.number()));
+    }
+
+    /** Archives in place of PostgreSQL. False if the archive has another file of that name. */
+    boolean archiveCurrentUnlessTaken() throws IOException {
+        Optional<String> archived = archive.confirmedHistory(current.number());
+        if (archived.isEmpty()) {
+            push(current.number());
+        } else if (!archived.get().equals(text(current.number()))) {
+            return false;
+        }
+        archive.dequeue(HistoryFile.name(current.number()));
+        return true;
     }
 
     /**

@@ -32,9 +32,14 @@ public final class ReadyWal {
         this.settings = settings;
     }
 
-    /** Gives up if the archive stalls. The remaining segments keep their {@code .ready} files. */
+    /**
+     * With {@code archive_stall_timeout}, gives up if the archive stalls. Without it, the command
+     * is not killed, because it could leave half a file. The remaining segments stay ready.
+     */
     public void archive(Cancellation cancellation) {
-        archive(new WalArchive(installation, "ready").withStallTimeout(), cancellation);
+        WalArchive archive = new WalArchive(installation, "ready");
+        boolean limited = installation.get().config().archiveStallTimeout().isPresent();
+        archive(limited ? archive.withStallTimeout() : archive, cancellation);
     }
 
     /** For segments that are lost otherwise. */

@@ -5,6 +5,7 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.SetAsideFiles;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -105,6 +106,7 @@ public final class UnarchivedWal {
                     && !settings.get("archive_mode").orElse("off").equals("off")) {
                 copy(unsaved(), cancellation);
             }
+            long bytes = 0;
             for (String segment : ReadyWal.ready(directory().resolve(STATUS))) {
                 if (WalDirectory.isOriginalArchived(directory().resolve(segment))) {
                     delete(segment);
@@ -113,7 +115,11 @@ public final class UnarchivedWal {
                             .get()
                             .files()
                             .writeDurably(status(directory(), segment, "ready"), "rewound\n");
+                    bytes += Files.size(directory().resolve(segment));
                 }
+            }
+            if (bytes > 0) {
+                new SetAsideFiles(installation.get()).requireRoom(directory(), bytes);
             }
         } catch (IOException e) {
             log.warn(

@@ -286,9 +286,7 @@ public final class Bootstrapper {
         log.info("post_bootstrap: {}", result.output().strip());
         if (!result.ok()) {
             throw new BootstrapFailure(
-                    "post_bootstrap script failed with exit code "
-                            + result.code()
-                            + (result.output().isBlank() ? "" : ": " + result.lastLine()));
+                    "post_bootstrap script failed with exit code " + result.code());
         }
     }
 

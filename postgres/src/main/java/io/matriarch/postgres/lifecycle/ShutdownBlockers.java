@@ -289,6 +289,7 @@ final class ShutdownBlockers {
         return child.kind() == Kind.ARCHIVER
                 && timeout.isPresent()
                 && waits.containsKey(child.process())
+                && !child.commands().isEmpty()
                 && waits.get(child.process())
                                 .commands()
                                 .stalledFor(ProcFs.descendants(child.pid()))

@@ -160,19 +160,19 @@ public final class ProcFs {
     /**
      * The bytes that the threads of a process have read and written, without those of its children.
      *
-     * @throws Unreadable for a process of another user
+     * @throws Unreadable for a process of another user, or if the kernel does not count
      */
     public static long ioBytes(long pid) {
         Path tasks = of(pid, "task");
         long bytes = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
             for (Path thread : threads) {
-                Matcher counter = IO_BYTES.matcher(text(thread.resolve("io")).orElse(""));
+                Matcher counter = IO_BYTES.matcher(Files.readString(thread.resolve("io")));
                 while (counter.find()) {
                     bytes += Long.parseLong(counter.group(1));
                 }
             }
-        } catch (IOException | DirectoryIteratorException | Unreadable e) {
+        } catch (IOException | DirectoryIteratorException e) {
             // The files of a process that is exiting belong to root.
             if (stat(pid).filter(stat -> !stat.dead()).isPresent() && !title(pid).isEmpty()) {
                 throw new Unreadable(tasks, new IOException(ErrorText.of(e), e));

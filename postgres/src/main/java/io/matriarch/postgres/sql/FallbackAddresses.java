@@ -2,21 +2,30 @@ package io.matriarch.postgres.sql;
 
 import io.matriarch.spi.net.HostResolver;
 import io.matriarch.spi.net.Resolution;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives libpq the last address of a host name that cannot be resolved, as {@code hostaddr}. libpq
  * then does no lookup, and still uses {@code host} for the certificate and the password file. The
- * methods wait at most 0.5 s for DNS.
+ * methods wait at most 0.5 s for DNS, and 0.25 s for each of several last addresses.
  */
 public final class FallbackAddresses {
     /** The libpq key. It has one item for each host, and an empty item means a lookup. */
     static final String KEY = "hostaddr";
+
+    private static final Logger LOG = LoggerFactory.getLogger(FallbackAddresses.class);
+    private static final int CONNECT_MILLIS = 250;
 
     private FallbackAddresses() {}
 
@@ -32,7 +41,12 @@ public final class FallbackAddresses {
      * @param written the keys that are in effect
      */
     public static Map<String, String> add(Map<String, String> keys, Map<String, String> written) {
-        return add(keys, written, resolve(List.of(keys.get("host").split(","))));
+        List<Resolution> hosts = new ArrayList<>(resolve(List.of(keys.get("host").split(","))));
+        String[] ports = keys.getOrDefault("port", "5432").split(",");
+        for (int i = 0; i < hosts.size(); i++) {
+            hosts.set(i, reachableFirst(hosts.get(i), ports[ports.length == hosts.size() ? i : 0]));
+        }
+        return add(keys, written, hosts);
     }
 
     /**
@@ -53,6 +67,25 @@ public final class FallbackAddresses {
             all.put(KEY, String.join(",", addresses));
         }
         return all;
+    }
+
+    /** libpq tries all addresses of a name, but only one {@code hostaddr} for each host. */
+    static Resolution reachableFirst(Resolution host, String port) {
+        if (host.failure().isEmpty() || host.addresses().size() < 2) {
+            return host;
+        }
+        for (InetAddress address : host.addresses()) {
+            try (Socket socket = new Socket()) {
+                socket.connect(
+                        new InetSocketAddress(address, Integer.parseInt(port)), CONNECT_MILLIS);
+                List<InetAddress> order = new ArrayList<>(host.addresses());
+                Collections.swap(order, 0, order.indexOf(address));
+                return new Resolution(order, host.failure());
+            } catch (IOException e) {
+                LOG.debug("could not connect to {}: {}", address.getHostAddress(), e.getMessage());
+            }
+        }
+        return host;
     }
 
     private static String address(Resolution host, String written) {

@@ -39,7 +39,7 @@ class BootstrapErrorsTest {
             a.reopen();
             assertThat(a.observe().problem())
                     .startsWith("the last bootstrap failed at ")
-                    .endsWith("exit code 7: no such extension");
+                    .endsWith("post_bootstrap script failed with exit code 7");
 
             a.reopen();
             assertThat(a.observe().problem()).isEmpty();

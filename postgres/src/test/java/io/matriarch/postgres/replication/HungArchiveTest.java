@@ -132,12 +132,12 @@ class HungArchiveTest {
         stop(lab.first, StopMode.IMMEDIATE);
         promote(ArchiveNeed.UNACKNOWLEDGED_COMMITS);
 
-        repair();
+        // An archive that refuses connections also seems to lack the file.
+        fault("exit 1");
         cycle(next);
-        eventually()
-                .until(
-                        () -> diagnose().archiveGap().map(ArchiveGap::cause),
-                        Optional.of(ArchiveGap.Cause.CONFLICT)::equals);
+        awaitGap(ArchiveGap.Cause.NOT_ARCHIVED);
+        repair();
+        awaitGap(ArchiveGap.Cause.CONFLICT);
         eventually()
                 .until(() -> !next.sql("SELECT failed_count FROM pg_stat_archiver").equals("0"));
         assertThat(archived).hasContent(foreign);
@@ -146,6 +146,7 @@ class HungArchiveTest {
     @Test
     @Tag("long")
     void aRewindKeepsTheSegmentsThatOnlyTheFormerPrimaryHas() throws Exception {
+        setStallTimeout(lab.first);
         hang();
         String segment = commit(lab.first, "b", next);
         next.mustRun(new PostgresAction.Follow(Optional.empty()));
@@ -168,8 +169,7 @@ class HungArchiveTest {
     @Test
     @Tag("long")
     void aRestartDoesNotWaitForTheArchiverAndTheStandbyReconnects() throws Exception {
-        lab.first.archiveStallTimeout = Optional.of(Duration.ofSeconds(2));
-        lab.first.reopen();
+        setStallTimeout(lab.first);
         hang();
         commit(lab.first, "b", next);
         assertThat(lab.first.begin(new PostgresAction.Restart(Duration.ofMinutes(1))))
@@ -187,6 +187,11 @@ class HungArchiveTest {
                 Map.of("restore_command", script + node.recoveryConf.get("restore_command"));
     }
 
+    private static void setStallTimeout(Node node) {
+        node.archiveStallTimeout = Optional.of(Duration.ofSeconds(2));
+        node.reopen();
+    }
+
     private void fault(String script) throws IOException {
         Files.writeString(base.resolve("fault"), script);
     }
@@ -202,6 +207,13 @@ class HungArchiveTest {
     private void promote(ArchiveNeed need) throws Exception {
         assertThat(next.begin(new PostgresAction.Promote(1, need)).get(50, TimeUnit.SECONDS))
                 .isEqualTo(new ActionResult.Succeeded());
+    }
+
+    private void awaitGap(ArchiveGap.Cause cause) {
+        eventually()
+                .until(
+                        () -> diagnose().archiveGap().map(ArchiveGap::cause),
+                        Optional.of(cause)::equals);
     }
 
     private Optional<String> awaitedFile() {

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.value.IpLiteral;
 import io.matriarch.spi.net.Resolution;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,6 +40,16 @@ class FallbackAddressesTest {
         Map<String, String> keys =
                 FallbackAddresses.add(Map.of("host", host), ConnInfo.read(written), hosts);
         assertThat(ConnInfo.write(keys, 15)).isEqualTo(expected);
+    }
+
+    @Test
+    void ofSeveralLastAddressesOneThatAcceptsConnectionsIsUsed() throws IOException {
+        InetAddress open = InetAddress.getByName("127.0.0.3");
+        try (ServerSocket server = new ServerSocket(0, 1, open)) {
+            String port = Integer.toString(server.getLocalPort());
+            Resolution host = resolution("!127.0.0.2 127.0.0.3");
+            assertThat(FallbackAddresses.reachableFirst(host, port).fallback()).contains(open);
+        }
     }
 
     private static Resolution resolution(String text) {
