@@ -29,6 +29,7 @@ final class Elections implements Observer {
     private final Deque<Sample> samples = new ArrayDeque<>();
     private final Map<Node, Map<Node, WalEnd>> standbysAtElection = new HashMap<>();
     private final Map<Node, Long> namedAt = new HashMap<>();
+    private final Map<Node, Long> restApiBlockedAt = new HashMap<>();
     private final Map<Node, Long> fetchingSince = new HashMap<>();
     private final Map<Node, Set<Node>> silentAtPromotion = new HashMap<>();
     private final Set<Node> forced = new HashSet<>();
@@ -74,6 +75,11 @@ final class Elections implements Observer {
             missedTerm.addAll(cluster.nodes());
         }
         recovering.update();
+        for (Node node : cluster.nodes()) {
+            if (node.server().tempo().restApiBlocked) {
+                restApiBlockedAt.put(node, world.nanos());
+            }
+        }
         store.holder().flatMap(cluster::find).ifPresent(Node::leads);
         if (store.awaitsForcedLeader()) {
             cluster.nodes().stream()
@@ -210,6 +216,7 @@ final class Elections implements Observer {
     /** The other member's daemon runs, and this member can reach it and can know its address. */
     private boolean responds(Node from, Node other) {
         return !other.isHelpless(STEADY, STEADY)
+                && world.nanos() - restApiBlockedAt.getOrDefault(other, NEVER) > STEADY
                 && cluster.network().talksFor(from.name(), other.name(), STEADY)
                 && (from.hasMet(other) || !other.mayNotReachStore(STEADY));
     }

@@ -145,6 +145,7 @@ final class Faults {
         tempo.mute = false;
         tempo.throttled = false;
         tempo.stuck = false;
+        tempo.restApiBlocked = false;
     }
 
     static void powerOff(Node node) {
@@ -278,6 +279,7 @@ final class Faults {
         cluster.fleet().settle();
         cluster.network().mendAll();
         cluster.poolers().setBusy(false);
+        cluster.fleet().archive().hang(false);
         cluster.fleet().permanentSlots().renameDatabase(false);
         cluster.store().prolongLeases(Duration.ZERO);
         cluster.store().set(StoreService.State.HEALTHY);
