@@ -60,6 +60,8 @@ public record KeepalivedService(VirtualIp ip, String dataDir) {
                 # The group follows from the address, so no other keepalived gets these advertisements.
                 %s
                 max_auto_priority -1
+                # Without this, keepalived first resolves the host's own name, and waits for DNS.
+                router_id matriarch
             }
 
             vrrp_instance matriarch {

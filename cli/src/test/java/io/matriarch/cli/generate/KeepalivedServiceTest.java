@@ -46,6 +46,13 @@ class KeepalivedServiceTest {
         return new KeepalivedService(VirtualIp.of(address), data.toString()).files();
     }
 
+    /** keepalived starts in each failover, so a hung DNS server would delay the address. */
+    @Test
+    void keepalivedNeedsNoLookupForItsRouterId() {
+        assertThat(files("10.0.0.9", directory))
+                .anyMatch(file -> file.contains("\n    router_id "));
+    }
+
     /**
      * The states of pg_control are 1 for shut down, 3 for shutting down, 4 for crash recovery, 5
      * for a standby, and 6 for a primary. A result of 0 allows the address.

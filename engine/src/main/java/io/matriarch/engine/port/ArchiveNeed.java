@@ -4,7 +4,7 @@ package io.matriarch.engine.port;
 public enum ArchiveNeed {
     /** Nothing: the standby has the former leader's final position. */
     NONE,
-    /** Only commits that no synchronous standby has acknowledged. */
+    /** Only commits that were not acknowledged to a client, or did not wait for a standby. */
     UNACKNOWLEDGED_COMMITS,
     /** Commits that an asynchronous primary has acknowledged. */
     ASYNCHRONOUS_COMMITS,

@@ -18,8 +18,8 @@ public final class ArchiveHold {
     public static final String PREFIX =
             "case %f in *.history) test -e "
                     + FILE
-                    + " && echo the WAL archive did not respond at the promotion and has not been"
-                    + " checked for this timeline yet >&2 && exit 1;; esac; ";
+                    + " && echo archiving waits until the backup repository responds, because it"
+                    + " could not be checked for this timeline at the promotion >&2 && exit 1;; esac; ";
 
     private ArchiveHold() {}
 

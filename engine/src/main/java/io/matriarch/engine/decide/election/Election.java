@@ -52,10 +52,15 @@ public final class Election {
     }
 
     private ArchiveNeed archiveNeed() {
-        if (ballot.isForced(me) || ballot.policy().standbyCluster()) {
+        if (ballot.policy().standbyCluster()) {
             return ArchiveNeed.ANY_COMMIT;
         }
-        if (reachesFinalPosition(share(me))) {
+        boolean complete = reachesFinalPosition(share(me));
+        if (ballot.isForced(me)) {
+            // The other stages were skipped, so an archive that responds is still read.
+            return complete ? ArchiveNeed.UNACKNOWLEDGED_COMMITS : ArchiveNeed.ANY_COMMIT;
+        }
+        if (complete) {
             return ArchiveNeed.NONE;
         }
         return !ballot.syncSets().isEmpty()

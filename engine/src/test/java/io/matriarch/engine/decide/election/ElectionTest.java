@@ -391,6 +391,10 @@ class ElectionTest {
                         "a manual failover",
                         of(A).key(onlyA).request(null, "a"),
                         ArchiveNeed.ANY_COMMIT),
+                arguments(
+                        "a manual failover after a clean handover",
+                        of(A).key(onlyA).finalPosition(1000).request(null, "a"),
+                        ArchiveNeed.UNACKNOWLEDGED_COMMITS),
                 arguments("a standby cluster", of(A).standbyCluster(), ArchiveNeed.ANY_COMMIT));
     }
 
