@@ -192,7 +192,8 @@ class ExternalDirectoriesTest {
     }
 
     @Test
-    void aRewindReportsUnarchivedSegments() throws Exception {
+    void aRewindReportsUnarchivedSegmentsThatItCannotKeep() throws Exception {
+        Files.createFile(a.data().resolveSibling("data.files-during-rewind"));
         a.mustRun(new PostgresAction.Bootstrap());
         b.reopen();
         b.mustRun(cloneOfA());
