@@ -77,6 +77,8 @@ record Actions(
             return catchUp.run(it.site(), cancellation);
         } else if (action instanceof PostgresAction.FetchWal it) {
             return walFetcher.fetch(it.source(), it.target(), cancellation);
+        } else if (action instanceof PostgresAction.FetchOfferedWal) {
+            return new ActionResult.Failed("this daemon cannot fetch WAL from another daemon");
         } else if (action instanceof PostgresAction.Reinitialize it) {
             return clones.reinitialize(it, cancellation);
         } else if (action instanceof PostgresAction.StartPrimary it) {
@@ -96,6 +98,8 @@ record Actions(
             return divergence.check(it.leader());
         } else if (action instanceof PostgresAction.Rewind it) {
             return rewinder.rewind(it.leader(), cancellation);
+        } else if (action instanceof PostgresAction.StopAtEndOfWal) {
+            return new ActionResult.Failed("this daemon cannot find the end of its WAL");
         } else if (action instanceof PostgresAction.CrashRecovery it) {
             return recoverer.recover(it.floor(), cancellation);
         }

@@ -88,7 +88,8 @@ record StateTracker(
                 status.filter(PostgresStatus::inRecovery).isPresent()
                         ? new WalReceiverTimes(seen.walWrittenAt(), tracker.receiverExitedAt())
                         : WalReceiverTimes.UNKNOWN,
-                hostDefects.current(installation.get().effective().local()));
+                hostDefects.current(installation.get().effective().local()),
+                Optional.empty());
     }
 
     /** Starts the checks of whether commits and logical consumers wait for the listed standbys. */

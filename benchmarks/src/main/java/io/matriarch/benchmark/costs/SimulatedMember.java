@@ -13,6 +13,7 @@ import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
@@ -108,6 +109,12 @@ final class SimulatedMember implements AutoCloseable, ObservedDcs.Observer {
         public void probe(Member peer, Duration budget, Consumer<Optional<PeerStatus>> to) {
             Optional<PeerStatus> answer = cluster.peerStatus(peer.name());
             answer(() -> to.accept(answer));
+        }
+
+        @Override
+        public void offerWal(
+                Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
+            answer(() -> to.accept(Optional.of("it does not respond")));
         }
 
         @Override

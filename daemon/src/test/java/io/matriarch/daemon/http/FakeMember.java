@@ -25,6 +25,7 @@ import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.VirtualIpState;
+import io.matriarch.engine.port.WalOffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -201,6 +202,12 @@ final class FakeMember implements MemberControl {
     @Override
     public Insight insight() {
         return insight;
+    }
+
+    @Override
+    public CompletionStage<Reply> fetchWal(WalOffer offer) {
+        return CompletableFuture.completedFuture(
+                new Reply(200, "fetched WAL up to " + offer.end().end()));
     }
 
     @Override

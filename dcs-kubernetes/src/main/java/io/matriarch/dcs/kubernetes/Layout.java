@@ -41,7 +41,8 @@ enum Layout {
             "matriarch_released_term",
             "matriarch_logical_slots",
             "matriarch_floor",
-            "matriarch_unfenced"),
+            "matriarch_unfenced",
+            "matriarch_crash_handover"),
     FAILOVER(EntryKind.FAILOVER, "leader", "member", "site", "scheduled_at"),
     SYNC(EntryKind.SYNC, "leader", "quorum", "sync_standby", "cross_site_mode");
 

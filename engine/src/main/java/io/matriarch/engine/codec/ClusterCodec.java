@@ -43,6 +43,9 @@ public final class ClusterCodec {
     /** A field of {@code /status}: see {@link ClusterStatus.Unfenced}. */
     static final String UNFENCED = "matriarch_unfenced";
 
+    /** A field of {@code /status}: see {@link io.matriarch.engine.model.CrashRelease}. */
+    static final String CRASH_RELEASE = "matriarch_crash_handover";
+
     private static final Parsed<Map.Entry<String, String>, Member> MEMBERS =
             new Parsed<>(61, named -> MemberCodec.read(named.getKey(), named.getValue()));
     private static final Parsed<String, ClusterStatus> STATUSES =
@@ -193,6 +196,11 @@ public final class ClusterCodec {
             unfenced.put("leader", status.unfenced().get().leader());
             fields.put(UNFENCED, unfenced);
             flat.put(UNFENCED, Json.compact(unfenced));
+        }
+        if (status.crashRelease().isPresent()) {
+            Map<String, Object> release = TermCodec.values(status.crashRelease().get());
+            fields.put(CRASH_RELEASE, release);
+            flat.put(CRASH_RELEASE, Json.compact(release));
         }
         LogicalSlotsCodec.write(status.logicalSlots(), fields, flat);
         return new Value(Json.compact(fields), flat);

@@ -1,6 +1,7 @@
 package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
@@ -40,8 +41,7 @@ public final class TermCodec {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("id", report.id());
         report.term().ifPresent(term -> values.put("term", values(term)));
-        report.wal().ifPresent(wal -> values.put("wal_branch", values(wal.branch())));
-        report.wal().ifPresent(wal -> values.put("wal_end", wal.end().bytes()));
+        report.wal().ifPresent(wal -> putWal(values, wal));
         values.put("has_data", report.hasData());
         values.put("may_write", report.mayWrite());
         values.put("abstains", report.abstains());
@@ -50,6 +50,8 @@ public final class TermCodec {
         report.path().ifPresent(path -> values.put("path", path));
         report.logicalSlots()
                 .ifPresent(names -> values.put("logical_slots", names.stream().sorted().toList()));
+        report.physicalSlots()
+                .ifPresent(names -> values.put("physical_slots", names.stream().sorted().toList()));
         return values;
     }
 
@@ -100,6 +102,37 @@ public final class TermCodec {
         return values;
     }
 
+    static Map<String, Object> values(CrashRelease release) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("term", release.term());
+        values.put("leader", release.leader());
+        values.put("successor", release.successor());
+        putWal(values, release.end());
+        return values;
+    }
+
+    /** Adds the fields {@code wal_branch} and {@code wal_end}. */
+    public static void putWal(Map<String, Object> values, WalPosition wal) {
+        values.put("wal_branch", values(wal.branch()));
+        values.put("wal_end", wal.end().bytes());
+    }
+
+    /** The reverse of {@link #putWal}. */
+    public static Optional<WalPosition> wal(Fields fields) {
+        return fields.object("wal_branch")
+                .flatMap(TermCodec::branch)
+                .flatMap(b -> fields.position("wal_end").map(e -> new WalPosition(b, e)));
+    }
+
+    static Optional<CrashRelease> crashRelease(Fields fields) {
+        Optional<Long> term = fields.number("term");
+        Optional<String> leader = fields.text("leader");
+        Optional<String> successor = fields.text("successor");
+        return wal(fields)
+                .filter(any -> term.isPresent() && leader.isPresent() && successor.isPresent())
+                .map(end -> new CrashRelease(term.get(), leader.get(), successor.get(), end));
+    }
+
     private static Map<String, Object> values(Branch branch) {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("timeline", branch.timeline());
@@ -128,24 +161,21 @@ public final class TermCodec {
     }
 
     public static Optional<ElectionReport> report(Fields fields) {
-        Optional<WalPosition> wal =
-                fields.object("wal_branch")
-                        .flatMap(TermCodec::branch)
-                        .flatMap(b -> fields.position("wal_end").map(e -> new WalPosition(b, e)));
         return fields.text("id")
                 .map(
                         id ->
                                 new ElectionReport(
                                         id,
                                         fields.object("term").flatMap(TermCodec::term),
-                                        wal,
+                                        wal(fields),
                                         fields.truthy("has_data"),
                                         fields.truthy("may_write"),
                                         fields.truthy("abstains"),
                                         fields.truthy("diverged"),
                                         fields.truthy("recovering"),
                                         fields.text("path"),
-                                        LogicalSlotsCodec.names(fields, "logical_slots")));
+                                        LogicalSlotsCodec.names(fields, "logical_slots"),
+                                        LogicalSlotsCodec.names(fields, "physical_slots")));
     }
 
     static Optional<Term> term(Fields fields) {

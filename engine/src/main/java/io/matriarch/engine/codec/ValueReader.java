@@ -90,7 +90,9 @@ final class ValueReader {
                                         fields.text("current_site"),
                                         LogicalSlotsCodec.read(fields),
                                         object(fields, ClusterCodec.UNFENCED)
-                                                .flatMap(ValueReader::unfenced)))
+                                                .flatMap(ValueReader::unfenced),
+                                        object(fields, ClusterCodec.CRASH_RELEASE)
+                                                .flatMap(TermCodec::crashRelease)))
                 .orElse(ClusterStatus.NONE);
     }
 

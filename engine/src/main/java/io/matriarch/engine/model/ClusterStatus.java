@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param currentSite the site of the last leader that had one
  * @param logicalSlots what a successor needs for the logical consumers
  * @param unfenced a copy from the term, for members that never read the key of that leader
+ * @param crashRelease present from a crash handover until the next leader runs a primary
  */
 public record ClusterStatus(
         Lsn optime,
@@ -29,7 +30,8 @@ public record ClusterStatus(
         Optional<Floor> floor,
         Optional<String> currentSite,
         LogicalSlots logicalSlots,
-        Optional<Unfenced> unfenced) {
+        Optional<Unfenced> unfenced,
+        Optional<CrashRelease> crashRelease) {
 
     /** The leader of this term has turned its fencing off for maintenance mode. */
     public record Unfenced(long term, String leader) {}
@@ -52,6 +54,7 @@ public record ClusterStatus(
                 Optional.empty(),
                 Optional.empty(),
                 LogicalSlots.NONE,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -65,7 +68,8 @@ public record ClusterStatus(
                 floor,
                 currentSite,
                 logicalSlots,
-                unfenced);
+                unfenced,
+                crashRelease);
     }
 
     /** The same with these, where they are newer. */
@@ -81,7 +85,8 @@ public record ClusterStatus(
                 floor,
                 currentSite,
                 logicalSlots,
-                unfenced);
+                unfenced,
+                crashRelease);
     }
 
     public ClusterStatus withOptime(Lsn position) {
@@ -94,7 +99,8 @@ public record ClusterStatus(
                 floor,
                 currentSite,
                 logicalSlots,
-                unfenced);
+                unfenced,
+                crashRelease);
     }
 
     /** The status that a leader leaves behind in a clean handover. */
@@ -108,7 +114,8 @@ public record ClusterStatus(
                 floor,
                 currentSite,
                 logicalSlots,
-                unfenced);
+                unfenced,
+                crashRelease);
     }
 
     /** The same status with another floor. */
@@ -122,7 +129,23 @@ public record ClusterStatus(
                 next,
                 currentSite,
                 logicalSlots,
-                unfenced);
+                unfenced,
+                crashRelease);
+    }
+
+    /** The same status after a crash handover. */
+    public ClusterStatus withCrashRelease(CrashRelease release) {
+        return new ClusterStatus(
+                optime,
+                slots,
+                retainSlots,
+                followedSite,
+                releasedTerm,
+                floor,
+                currentSite,
+                logicalSlots,
+                unfenced,
+                Optional.of(release));
     }
 
     /** The same status after the leader has left maintenance mode. */
@@ -136,6 +159,7 @@ public record ClusterStatus(
                 floor,
                 currentSite,
                 logicalSlots,
-                Optional.empty());
+                Optional.empty(),
+                crashRelease);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param recovering its PostgreSQL is on the way to a known WAL position, and nothing has failed
  * @param path the namespace and scope of its cluster; empty for older releases
  * @param logicalSlots the usable ones; empty for older releases, and while PostgreSQL does not run
+ * @param physicalSlots its persistent ones; empty for releases that have no crash handover
  */
 public record ElectionReport(
         String id,
@@ -27,7 +28,33 @@ public record ElectionReport(
         boolean diverged,
         boolean recovering,
         Optional<String> path,
-        Optional<Set<String>> logicalSlots) {
+        Optional<Set<String>> logicalSlots,
+        Optional<Set<String>> physicalSlots) {
+    /** The report of a release that has no crash handover. */
+    public ElectionReport(
+            String id,
+            Optional<Term> term,
+            Optional<WalPosition> wal,
+            boolean hasData,
+            boolean mayWrite,
+            boolean abstains,
+            boolean diverged,
+            boolean recovering,
+            Optional<String> path,
+            Optional<Set<String>> logicalSlots) {
+        this(
+                id,
+                term,
+                wal,
+                hasData,
+                mayWrite,
+                abstains,
+                diverged,
+                recovering,
+                path,
+                logicalSlots,
+                Optional.empty());
+    }
 
     /** The release that added the path also introduced the final position. */
     public boolean knowsFinalPosition() {
@@ -47,6 +74,7 @@ public record ElectionReport(
                 diverged,
                 recovering && observed.isEmpty(),
                 path,
-                slots.map(SlotStatus::usable));
+                slots.map(SlotStatus::usable),
+                physicalSlots);
     }
 }

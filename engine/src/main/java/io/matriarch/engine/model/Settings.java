@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param primaryStopTimeout zero = no bound but the lease
  * @param primaryRaceBackoff how long a primary that has lost its lease and still writes is waited
  *     for
+ * @param crashHandover a crashed leader with a long recovery hands over with all its WAL
  * @param pause maintenance mode
  * @param failsafeMode go on without the store if all members agree
  * @param synchronous whether and how commits wait for standbys
@@ -37,6 +38,7 @@ public record Settings(
         Duration primaryStartTimeout,
         Duration primaryStopTimeout,
         Duration primaryRaceBackoff,
+        boolean crashHandover,
         boolean pause,
         boolean failsafeMode,
         Synchronous synchronous,
@@ -107,6 +109,7 @@ public record Settings(
                 primaryStartTimeout,
                 primaryStopTimeout,
                 primaryRaceBackoff,
+                crashHandover,
                 paused,
                 failsafeMode,
                 synchronous,
@@ -128,6 +131,7 @@ public record Settings(
                 Duration.ofSeconds(300),
                 Duration.ZERO,
                 Duration.ZERO,
+                false,
                 false,
                 false,
                 Synchronous.OFF,

@@ -34,7 +34,7 @@ final class SlotEntries {
                     check_timeline primary_start_timeout master_start_timeout primary_stop_timeout
                     master_stop_timeout primary_race_backoff synchronous_mode synchronous_mode_strict
                     synchronous_node_count failsafe_mode pause max_timelines_history member_slots_ttl
-                    restore_test_max_age archive_stall_timeout
+                    restore_test_max_age archive_stall_timeout crash_handover
                     pg_ctl_timeout use_slots use_pg_rewind remove_data_directory_on_rewind_failure
                     remove_data_directory_on_diverged_timelines use_unix_socket use_unix_socket_repl
                     hot_standby wal_log_hints track_commit_timestamp archive_mode failover two_phase

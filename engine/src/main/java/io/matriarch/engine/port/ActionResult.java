@@ -1,6 +1,7 @@
 package io.matriarch.engine.port;
 
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.WalPosition;
 import java.util.List;
 
 /** How an action ended. */
@@ -22,6 +23,9 @@ public sealed interface ActionResult {
 
     /** Of a divergence check: whether a rewind is needed. */
     record Divergence(boolean rewindNeeded) implements ActionResult {}
+
+    /** Of {@link PostgresAction.StopAtEndOfWal}: no process is left, and the WAL ends here. */
+    record EndOfWal(WalPosition end) implements ActionResult {}
 
     /** Of a divergence check or a rewind: cannot be told yet, try again; one sentence why. */
     record NotYet(String reason) implements ActionResult {}
@@ -54,6 +58,9 @@ public sealed interface ActionResult {
         }
         if (this instanceof Divergence check) {
             return check.rewindNeeded() ? "the timelines have diverged" : "no rewind is needed";
+        }
+        if (this instanceof EndOfWal wal) {
+            return "the WAL ends at " + wal.end().end();
         }
         if (this instanceof StillStarting) {
             return "PostgreSQL is still starting";

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param copy how far the copy is that fills the data directory
  * @param receiver when a standby last had contact with its upstream server
  * @param defects what this host lacked when it was last checked
+ * @param recovery empty if the data directory has no database, or cannot be read
  */
 public record LocalState(
         DataDirectory dataDirectory,
@@ -43,7 +44,8 @@ public record LocalState(
         long stateSince,
         Optional<CopyProgress> copy,
         WalReceiverTimes receiver,
-        List<HostDefect> defects) {
+        List<HostDefect> defects,
+        Optional<RecoveryFacts> recovery) {
     /** A state without the times of the WAL receiver, and without defects. */
     public LocalState(
             DataDirectory dataDirectory,
@@ -74,7 +76,8 @@ public record LocalState(
                 stateSince,
                 copy,
                 WalReceiverTimes.UNKNOWN,
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /** What lies at data_dir. */

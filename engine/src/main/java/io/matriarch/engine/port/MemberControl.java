@@ -58,6 +58,13 @@ public interface MemberControl {
      */
     CompletionStage<Reply> failsafe(FailsafeQuestion question);
 
+    /**
+     * A crashed leader asks this standby to fetch its WAL.
+     *
+     * @return 200 when the WAL is on disk; 503 with a reason otherwise
+     */
+    CompletionStage<Reply> fetchWal(WalOffer offer);
+
     /** The problems that this member has found, as of its last check. Never blocks. */
     default List<Problem> problems() {
         return List.of();

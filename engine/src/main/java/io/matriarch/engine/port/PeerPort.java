@@ -28,7 +28,16 @@ public interface PeerPort {
     void plead(String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to);
 
     /**
-     * What a member says to such a leader.
+     * Asks a standby to fetch the WAL of this crashed leader ({@code POST /handover}).
+     *
+     * @param budget for the whole transfer
+     * @param to receives the outcome on the decision lane: empty if the standby has the WAL, and
+     *     otherwise the reason
+     */
+    void offerWal(Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to);
+
+    /**
+     * What a member says to a leader in failsafe mode.
      *
      * @param agreed it takes no lease for a while
      * @param objection else why not, to be put after its name

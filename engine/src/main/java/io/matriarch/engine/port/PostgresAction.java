@@ -26,7 +26,8 @@ public sealed interface PostgresAction {
         return this instanceof StartStandby
                 || this instanceof Restart
                 || this instanceof Follow
-                || this instanceof FetchWal;
+                || this instanceof FetchWal
+                || this instanceof FetchOfferedWal;
     }
 
     /** initdb (or the custom method), first start, roles. Fails without a trace left running. */
@@ -117,6 +118,29 @@ public sealed interface PostgresAction {
         @Override
         public String title() {
             return "fetching missing WAL from " + source.name();
+        }
+    }
+
+    /**
+     * Ends every process of a crashed primary, syncs {@code pg_wal} to disk, and finds the end of
+     * its last complete record. It changes no WAL. The result is {@link ActionResult.EndOfWal}.
+     */
+    record StopAtEndOfWal() implements PostgresAction {
+        @Override
+        public String title() {
+            return "stopping PostgreSQL for a crash handover";
+        }
+    }
+
+    /**
+     * Lets a running standby fetch the WAL of a crashed leader from that member's daemon. It
+     * succeeds when the WAL up to the end is on disk, and a promotion would replay it. The standby
+     * is not restarted, and keeps its upstream.
+     */
+    record FetchOfferedWal(Member leader, WalPosition end) implements PostgresAction {
+        @Override
+        public String title() {
+            return "fetching the last WAL of the crashed leader " + leader.name();
         }
     }
 

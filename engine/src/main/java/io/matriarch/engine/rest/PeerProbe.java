@@ -11,6 +11,7 @@ import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
+import io.matriarch.engine.port.WalOffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -53,6 +54,12 @@ public final class PeerProbe implements PeerPort {
     @Override
     public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
         ask(member, budget).thenAccept(answer -> scheduler.execute(() -> to.accept(answer)));
+    }
+
+    @Override
+    public void offerWal(
+            Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
+        scheduler.execute(() -> to.accept(Optional.of("this daemon cannot send WAL")));
     }
 
     @Override

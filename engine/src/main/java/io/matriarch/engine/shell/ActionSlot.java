@@ -84,7 +84,9 @@ final class ActionSlot {
         @Override
         public void finished(ActionResult result) {
             running = Optional.empty();
-            if (result.succeeded() || result instanceof ActionResult.Divergence) {
+            if (result.succeeded()
+                    || result instanceof ActionResult.Divergence
+                    || result instanceof ActionResult.EndOfWal) {
                 LOG.info("{}: {}", action.title(), result.describe());
             } else {
                 LOG.warn("{}: {}", action.title(), result.describe());

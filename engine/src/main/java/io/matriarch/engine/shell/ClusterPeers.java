@@ -5,6 +5,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.spi.Scope;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,6 +42,12 @@ final class ClusterPeers implements PeerPort {
     public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
         port.probe(
                 member, budget, response -> to.accept(response.filter(it -> counts(member, it))));
+    }
+
+    @Override
+    public void offerWal(
+            Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
+        port.offerWal(standby, offer, budget, to);
     }
 
     @Override

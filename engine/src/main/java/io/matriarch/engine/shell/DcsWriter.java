@@ -59,7 +59,7 @@ final class DcsWriter {
             lease.send(new LeaseEvent.StopRenewing());
         } else if (effect instanceof Effect.Release release) {
             lease.release(
-                    ElectionReports.lastStatus(s, release.position()).map(ClusterCodec::status),
+                    ElectionReports.lastStatus(s, release).map(ClusterCodec::status),
                     answer -> released(answer, onSuccess));
         } else if (effect instanceof Effect.ReadDcs) {
             inputs.views.invalidate();

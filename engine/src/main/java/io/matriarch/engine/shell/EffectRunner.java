@@ -4,7 +4,9 @@ import io.matriarch.engine.decide.loop.Event;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.port.MemberControl.Reply;
+import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresPorts;
+import io.matriarch.engine.port.Scheduler;
 import io.matriarch.spi.Lease;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,6 +24,8 @@ final class EffectRunner {
     final PoolerSlot poolers = new PoolerSlot(this::poolersPaused);
 
     private final PostgresPorts postgres;
+    private final PeerPort peers;
+    private final Scheduler scheduler;
     private final Inputs inputs;
     private final LeaseGuard lease;
     private final Bookkeeper books;
@@ -33,6 +37,8 @@ final class EffectRunner {
 
     EffectRunner(Ports ports, Inputs inputs, LeaseGuard lease, Bookkeeper books, Loop loop) {
         this.postgres = ports.postgres();
+        this.peers = ports.peers();
+        this.scheduler = ports.scheduler();
         this.inputs = inputs;
         this.lease = lease;
         this.books = books;
@@ -62,6 +68,8 @@ final class EffectRunner {
             for (String name : probe.members()) {
                 inputs.peers.askServer(name, basis.orElseThrow().serverAddress(name).orElseThrow());
             }
+        } else if (effect instanceof Effect.OfferWal offer) {
+            offerWal(offer, basis.orElseThrow());
         } else if (effect instanceof Effect.AskMembers ask && ask.again()) {
             lease.failsafe.askAgain();
         } else if (effect instanceof Effect.AskMembers) {
@@ -114,6 +122,18 @@ final class EffectRunner {
     private void probe(Set<String> members, Situation s) {
         inputs.locals.refresh();
         members.forEach(name -> inputs.peers.ask(s.member(name), s.seemsGone(name)));
+    }
+
+    private void offerWal(Effect.OfferWal effect, Situation s) {
+        peers.offerWal(
+                s.member(effect.member()),
+                effect.offer(),
+                effect.budget(),
+                failure -> {
+                    loop.send(
+                            new Event.WalOfferAnswered(effect.offer(), failure, scheduler.nanos()));
+                    loop.cycleSoon();
+                });
     }
 
     private void acknowledge(Effect.Acknowledge effect) {

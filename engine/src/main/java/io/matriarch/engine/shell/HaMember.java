@@ -24,6 +24,7 @@ import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.engine.port.VirtualIpState;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
@@ -260,6 +261,11 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
                                 loop.inputs.settings(),
                                 loop.lease.mayLead(),
                                 loop.situation()));
+    }
+
+    @Override
+    public CompletionStage<Reply> fetchWal(WalOffer offer) {
+        return request(id -> new Event.WalOffered(id, offer));
     }
 
     @Override

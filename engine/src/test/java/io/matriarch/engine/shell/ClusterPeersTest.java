@@ -8,6 +8,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.spi.Scope;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +25,12 @@ class ClusterPeersTest implements PeerPort {
     @Override
     public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
         to.accept(Optional.of(peerStatus(response).orElseThrow()));
+    }
+
+    @Override
+    public void offerWal(
+            Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
+        to.accept(Optional.of("it does not respond"));
     }
 
     @Override

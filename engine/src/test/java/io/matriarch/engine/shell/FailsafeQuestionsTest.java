@@ -12,6 +12,7 @@ import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.StateFilePort;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
@@ -114,6 +115,12 @@ class FailsafeQuestionsTest {
 
         @Override
         public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {}
+
+        @Override
+        public void offerWal(
+                Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
+            to.accept(Optional.of("it does not respond"));
+        }
 
         @Override
         public void plead(

@@ -8,6 +8,7 @@ import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -32,6 +33,12 @@ class PeersTest implements PeerPort {
                         to.accept(
                                 Optional.of(STANDBY)
                                         .filter(status -> takes.compareTo(budget) < 0)));
+    }
+
+    @Override
+    public void offerWal(
+            Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
+        to.accept(Optional.of("it does not respond"));
     }
 
     @Override

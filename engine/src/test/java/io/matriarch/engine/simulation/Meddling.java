@@ -17,6 +17,7 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.engine.port.WalOffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,15 @@ class Meddling implements PostgresPort {
                     public void probe(
                             Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
                         port.probe(member, budget, to);
+                    }
+
+                    @Override
+                    public void offerWal(
+                            Member standby,
+                            WalOffer offer,
+                            Duration budget,
+                            Consumer<Optional<String>> to) {
+                        port.offerWal(standby, offer, budget, to);
                     }
 
                     @Override

@@ -8,6 +8,7 @@ import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.WalOffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,12 @@ final class ModelPeers implements PeerPort {
     }
 
     /** A question that reaches a frozen daemon is answered when it thaws, to nobody. */
+    @Override
+    public void offerWal(
+            Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
+        to.accept(Optional.of("it does not respond"));
+    }
+
     @Override
     public void plead(
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {

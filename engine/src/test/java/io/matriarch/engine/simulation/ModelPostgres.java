@@ -246,7 +246,8 @@ final class ModelPostgres implements PostgresPort {
                                         true,
                                         "a database needs a locale",
                                         "not installed"))
-                        : List.of());
+                        : List.of(),
+                Optional.empty());
     }
 
     private LocalState.DataDirectory directory() {

@@ -373,6 +373,7 @@ class SettingsTest {
                 d.primaryStartTimeout(),
                 d.primaryStopTimeout(),
                 d.primaryRaceBackoff(),
+                d.crashHandover(),
                 d.pause(),
                 d.failsafeMode(),
                 d.synchronous(),

@@ -96,6 +96,7 @@ public final class DynamicConfig {
                 seconds("primary_start_timeout", "master_start_timeout"),
                 seconds("primary_stop_timeout", "master_stop_timeout"),
                 Duration.ofSeconds(number("primary_race_backoff")),
+                flag("crash_handover"),
                 flag("pause"),
                 flag("failsafe_mode"),
                 OtherSite.of(document).isPresent() ? Synchronous.OFF : synchronous(),

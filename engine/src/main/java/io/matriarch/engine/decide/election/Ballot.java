@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.election;
 
+import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * @param catchUpOver members that this one has fetched WAL from for long enough
  * @param missingSlots how many logical slots each member lacks, where that is known
  * @param defects of each member's host, where they count
+ * @param handover present after a crash handover
  */
 public record Ballot(
         Contender me,
@@ -28,7 +30,8 @@ public record Ballot(
         Set<String> deferralOver,
         Set<String> catchUpOver,
         Map<String, Integer> missingSlots,
-        Map<String, HostDefect.Severity> defects) {
+        Map<String, HostDefect.Severity> defects,
+        Optional<Handover> handover) {
 
     /**
      * The settings that matter in an election.
@@ -47,6 +50,14 @@ public record Ballot(
             long maximumLag,
             Lsn leaderPosition,
             Optional<String> currentSite) {}
+
+    /**
+     * What the last leader published in a crash handover.
+     *
+     * @param isLastTerm no later term is known
+     * @param leaderResponds that leader responds, and still has its data
+     */
+    public record Handover(CrashRelease release, boolean isLastTerm, boolean leaderResponds) {}
 
     public Ballot {
         others = List.copyOf(others);
@@ -78,6 +89,13 @@ public record Ballot(
 
     boolean isRequested(Contender member) {
         return request.flatMap(FailoverRequest::candidate).equals(Optional.of(member.name()));
+    }
+
+    /** The crashed leader gave its WAL to this member. */
+    boolean isSuccessor(Contender member) {
+        return handover.filter(
+                        it -> it.isLastTerm() && it.release().successor().equals(member.name()))
+                .isPresent();
     }
 
     /** The operator named this member and no leader, and so accepts data loss. */

@@ -55,7 +55,7 @@ public final class Election {
         if (ballot.policy().standbyCluster()) {
             return ArchiveNeed.ANY_COMMIT;
         }
-        boolean complete = reachesFinalPosition(share(me));
+        boolean complete = reachesFinalPosition(share(me)) || hasAllOfHandover();
         if (ballot.isForced(me)) {
             // The other stages were skipped, so an archive that responds is still read.
             return complete ? ArchiveNeed.UNACKNOWLEDGED_COMMITS : ArchiveNeed.ANY_COMMIT;
@@ -67,6 +67,17 @@ public final class Election {
                         && ballot.syncSets().stream().noneMatch(set -> set.voters().isEmpty())
                 ? ArchiveNeed.UNACKNOWLEDGED_COMMITS
                 : ArchiveNeed.ASYNCHRONOUS_COMMITS;
+    }
+
+    /** With a synchronous set, only the final position in the floor proves that. */
+    private boolean hasAllOfHandover() {
+        return ballot.syncSets().isEmpty()
+                && ballot.handover()
+                        .filter(Ballot.Handover::isLastTerm)
+                        .map(it -> it.release().end())
+                        .filter(end -> end.branch().tip().equals(current.branch().tip()))
+                        .filter(end -> !end.end().after(share(me)))
+                        .isPresent();
     }
 
     private Optional<Obstacle> obstacleBeforeRanking() {
@@ -176,6 +187,7 @@ public final class Election {
                     Boolean.compare(ballot.isSteppingDown(b), ballot.isSteppingDown(a));
             case REQUESTED_SITE ->
                     Boolean.compare(ballot.isInRequestedSite(a), ballot.isInRequestedSite(b));
+            case SUCCESSOR -> Boolean.compare(ballot.isSuccessor(a), ballot.isSuccessor(b));
             case SLOTS -> ballot.compareSlots(a, b);
             case SYNCHRONOUS -> Boolean.compare(isSynchronous(a), isSynchronous(b));
             case POSITION -> current.standingOf(a).compareTo(current.standingOf(b));
@@ -246,6 +258,24 @@ public final class Election {
      * @param position how much of the current branch this member has at its promotion
      */
     private Optional<Obstacle> dataLoss(Lsn position) {
+        return belowHandover(position).or(() -> beyondReplicationMode(position));
+    }
+
+    /** A later promotion below the final position has given that WAL up. */
+    private Optional<Obstacle> belowHandover(Lsn position) {
+        return ballot.handover()
+                .filter(Ballot.Handover::leaderResponds)
+                .map(Ballot.Handover::release)
+                .filter(
+                        it ->
+                                current.branch()
+                                        .shareOf(it.end())
+                                        .equals(Optional.of(it.end().end())))
+                .filter(it -> it.end().end().after(position))
+                .map(it -> new Obstacle.BelowFinalPosition(it.leader(), it.end().end(), position));
+    }
+
+    private Optional<Obstacle> beyondReplicationMode(Lsn position) {
         if (ballot.syncSets().isEmpty()) {
             return lag(position);
         }

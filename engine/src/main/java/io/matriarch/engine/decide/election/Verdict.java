@@ -33,6 +33,8 @@ public sealed interface Verdict {
         STEPPING_DOWN,
         /** The operator asked for a switchover to the site of the other member. */
         REQUESTED_SITE,
+        /** The crashed leader gave its WAL to the other member. */
+        SUCCESSOR,
         /** The other member lacks fewer logical slots. */
         SLOTS,
         /** The other member is in the synchronous set. */

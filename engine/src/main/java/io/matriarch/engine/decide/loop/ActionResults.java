@@ -42,6 +42,9 @@ public final class ActionResults {
         if (action instanceof PostgresAction.FetchWal) {
             return result.succeeded() ? memory : retryAfter(s, RETRY);
         }
+        if (action instanceof PostgresAction.StopAtEndOfWal) {
+            return CrashHandover.stopped(s, result);
+        }
         if (action instanceof PostgresAction.CatchUp) {
             return caughtUp(s, result);
         }

@@ -8,6 +8,7 @@ import static io.matriarch.engine.decide.rules.Rule.rule;
 import io.matriarch.engine.decide.rules.Candidacy;
 import io.matriarch.engine.decide.rules.Candidates;
 import io.matriarch.engine.decide.rules.Check;
+import io.matriarch.engine.decide.rules.CrashReleases;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Failsafe;
 import io.matriarch.engine.decide.rules.Maintenance;
@@ -63,6 +64,7 @@ final class Campaigning {
     private static boolean isLastLeaderAwaited(Situation s) {
         return StandbyCluster.allowsWrites(s)
                 && s.cluster().failover().flatMap(FailoverRequest::target).isEmpty()
+                && CrashReleases.ofLastTerm(s).isEmpty()
                 && !s.memory().election().arrivals().patience(s).isZero();
     }
 

@@ -13,6 +13,7 @@ import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StoreAnswer;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Version;
 import java.util.Optional;
@@ -85,6 +86,17 @@ public sealed interface Event {
 
     /** The operator cancels the scheduled restart. */
     record RestartUnscheduled(long id) implements Event {}
+
+    /** A crashed leader asks this member to fetch its WAL. */
+    record WalOffered(long id, WalOffer offer) implements Event {}
+
+    /**
+     * The successor has responded to this member's offer, or the time for that is over.
+     *
+     * @param failure empty if the successor has the WAL
+     * @param at monotonic nanoseconds
+     */
+    record WalOfferAnswered(WalOffer offer, Optional<String> failure, long at) implements Event {}
 
     /** The daemon has been told to exit. */
     record ShutdownRequested() implements Event {}

@@ -34,6 +34,7 @@ final class Following {
         rule(832, "The leader key names a member that a later leader has replaced, as after a restore of the DCS: do not follow it",
             Upstreams::isLeaderSuperseded,
             s -> say(s, "not following " + s.cluster().leader().orElseThrow() + ", because " + s.term().orElseThrow().leader() + " has led since; the DCS may have been restored").lookAgainSoon()),
+        WalOffers.FETCH,
         rule(833, "The standby is not streaming and may have diverged from the leader: compare their timelines",
             s -> mayHaveDiverged(s) && Rewinds.isCheckDue(s), Rewinds::check).unlessInMaintenance(),
         rule(834, "The standby has diverged, and neither a rewind nor an automatic reinitialization is enabled: report it",

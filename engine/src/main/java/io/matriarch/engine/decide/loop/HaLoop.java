@@ -6,6 +6,7 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.Outcome;
@@ -28,7 +29,10 @@ public final class HaLoop {
             return Switchover.afterElection(e.situation().withMemory(memory), e.electedIn());
         } else if (event instanceof Event.ActionFinished e) {
             Situation s = e.situation().withMemory(memory);
-            return Requests.finished(ActionResults.remember(s, e.action(), e.result()), e.result());
+            Memory next = ActionResults.remember(s, e.action(), e.result());
+            return e.action() instanceof PostgresAction.FetchOfferedWal
+                    ? WalOffers.fetched(next, e.result())
+                    : Requests.finished(next, e.result());
         } else if (event instanceof Event.OrderPlaced e) {
             return Requests.place(memory, e);
         } else if (event instanceof Event.RestartScheduled e) {
@@ -39,6 +43,8 @@ public final class HaLoop {
             return Requests.shutDown(memory);
         } else if (event instanceof Event.FailsafeRequested e) {
             return Requests.acknowledge(memory, e);
+        } else if (event instanceof Event.WalOffered e) {
+            return WalOffers.receive(memory, e);
         }
         return Step.of(remember(memory, event));
     }
@@ -50,7 +56,8 @@ public final class HaLoop {
                                 Requests.admitSlotRestart(
                                         s.withMemory(memory), slotsAwaitingRestart))
                 .then(memory -> PlannedStop.resumePoolers(s.withMemory(memory)))
-                .then(memory -> decide(s.withMemory(memory)));
+                .then(memory -> decide(s.withMemory(memory)))
+                .then(WalOffers::refuseUnlessStarted);
     }
 
     private static Step decide(Situation s) {
@@ -77,6 +84,8 @@ public final class HaLoop {
             return syncWritten(memory, e);
         } else if (event instanceof Event.InitializeClaimed e) {
             return memory.withBootstrap(it -> it.withClaim(e.version()));
+        } else if (event instanceof Event.WalOfferAnswered e) {
+            return CrashHandover.answered(memory, e);
         } else if (event instanceof Event.PoolersPaused e) {
             return memory.withRequests(
                     it -> it.withPause(it.pause().map(pause -> pause.finished(e.failure()))));

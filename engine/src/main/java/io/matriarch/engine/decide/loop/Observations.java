@@ -54,7 +54,8 @@ public final class Observations {
                                         archiveNeed(s)))
                 .withSynchrony(synchrony(s, seen.term()))
                 .withFollowed(StandbyCluster.followed(s))
-                .withGrace(grace(s));
+                .withGrace(grace(s))
+                .withCrash(it -> CrashHandover.remembered(s));
     }
 
     /** A leader that is promoted again in its own term has every commit that it acknowledged. */

@@ -38,6 +38,7 @@ final class Stopped {
         rule(611, "This member has released the lease for a switchover or failover: wait for the new leader",
             s -> s.unlocked() && awaitsSuccessor(s),
             s -> say(s, "waiting for the new leader").lookAgainSoon()),
+        CrashHandover.AWAIT_SUCCESSOR,
         rule(612, "The last start of PostgreSQL failed: wait before the next attempt",
             s -> s.memory().actions().startFailed() && !s.due(),
             s -> say(s, startFailure(s)).lookAgainSoon()),

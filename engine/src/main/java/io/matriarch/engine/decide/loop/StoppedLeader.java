@@ -29,8 +29,7 @@ final class StoppedLeader {
         Maintenance.RELEASE_WHILE_STOPPED,
         StandbyCluster.START,
         maybe(605, "The primary crashed and primary_start_timeout is 0: release the lease if another member can take over",
-            s -> hasPrimaryCrashed(s) && s.settings().primaryStartTimeout().isZero() && Failsafe.bindsOthers(s).isZero(),
-            StoppedLeader::failOver),
+            StoppedLeader::failsOverAtOnce, StoppedLeader::failOver),
         rule(607, "The primary crashed and still holds the lease: restart it as the primary",
             StoppedLeader::mayRestartPrimary, StoppedLeader::restartPrimary),
         rule(609, "The leader's PostgreSQL failed to start: release the lease",
@@ -45,6 +44,12 @@ final class StoppedLeader {
     // spotless:on
 
     private StoppedLeader() {}
+
+    static boolean failsOverAtOnce(Situation s) {
+        return hasPrimaryCrashed(s)
+                && s.settings().primaryStartTimeout().isZero()
+                && Failsafe.bindsOthers(s).isZero();
+    }
 
     static boolean mayRestartPrimary(Situation s) {
         return hasPrimaryCrashed(s) && !s.memory().actions().startFailed();

@@ -86,7 +86,8 @@ public final class Ballots {
                 vacancy.deferralOver(s),
                 vacancy.catchUpOver(s),
                 SlotRules.missingCounts(s),
-                DefectRules.severities(s));
+                DefectRules.severities(s),
+                CrashReleases.forBallot(s));
     }
 
     /**
@@ -117,7 +118,8 @@ public final class Ballots {
                 Set.of(),
                 Set.of(),
                 Map.of(),
-                Map.of());
+                Map.of(),
+                CrashReleases.forBallot(s));
     }
 
     /**

@@ -50,6 +50,24 @@ public final class Candidates {
     }
 
     /**
+     * For a crashed leader that gives its WAL to the successor. Without a synchronous set, that WAL
+     * is all that stage 5 asks for.
+     */
+    public static Candidates forCrashHandover(Situation s) {
+        return new Candidates(s, !SynchronousRules.isOn(s) || Handovers.publishesFinalPosition(s));
+    }
+
+    /** Why this member would not win the election; empty if it would. It must have responded. */
+    Optional<Reason> obstacle(Member member) {
+        return exclusion(member).or(() -> obstacle(member, Optional.empty()));
+    }
+
+    /** Whether this member has that WAL, and would win the election. */
+    public Check isReady(Member member, Lsn needed) {
+        return among(Set.of(member), it -> obstacle(it, Optional.of(needed)), Answers.JUST_ASKED);
+    }
+
+    /**
      * Could the operator's candidate take over from me, or anybody if there is none?
      *
      * @param needed the position that a candidate must have; empty = the usual lag limit

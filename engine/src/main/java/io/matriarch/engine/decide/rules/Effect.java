@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
@@ -8,6 +9,7 @@ import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Version;
 import java.time.Duration;
@@ -55,7 +57,12 @@ public sealed interface Effect {
     record StopRenewing() implements OnDcs {}
 
     /** Publishes the position, and releases the lease. */
-    record Release(Optional<Lsn> position) implements OnDcs {}
+    record Release(Optional<Lsn> position, Optional<CrashRelease> crash) implements OnDcs {
+        /** A release that is no crash handover. */
+        public Release(Optional<Lsn> position) {
+            this(position, Optional.empty());
+        }
+    }
 
     /** Reads the DCS again before the next cycle. */
     record ReadDcs() implements OnDcs {}
@@ -93,6 +100,9 @@ public sealed interface Effect {
             members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
         }
     }
+
+    /** Asks a standby to fetch the WAL of this crashed leader. */
+    record OfferWal(String member, WalOffer offer, Duration budget) implements Effect {}
 
     /** Connects to the PostgreSQL of these members. */
     record ProbeServers(Set<String> members) implements Effect {

@@ -60,6 +60,7 @@ final class ElectionReasons {
             case STEPPING_DOWN -> Reason.of("another member can take over");
             case REQUESTED_SITE ->
                     Reason.of("the requested site is " + other.placement().site().orElseThrow());
+            case SUCCESSOR -> Reason.of("the crashed leader has handed over to " + other.name());
             case SLOTS -> SlotRules.deferral(s, other.name());
             case SYNCHRONOUS -> asynchronous(s, s.me().name(), s.recorded().syncSets().get(0));
             case POSITION -> behind(s, other);
@@ -118,6 +119,9 @@ final class ElectionReasons {
         }
         if (obstacle instanceof Obstacle.BelowFloor below) {
             return why.belowFloor(below.floor(), below.position());
+        }
+        if (obstacle instanceof Obstacle.BelowFinalPosition below) {
+            return why.belowFinalPosition(below.leader(), below.end(), below.position());
         }
         if (obstacle instanceof Obstacle.MissingMembers missing) {
             return why.emptyDcs(missing.members());

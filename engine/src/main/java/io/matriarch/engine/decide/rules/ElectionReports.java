@@ -10,9 +10,11 @@ import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.RecoveryFacts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** What this member tells other members and health checks about its part in an election. */
 public final class ElectionReports {
@@ -33,7 +35,9 @@ public final class ElectionReports {
                 Rewinds.isNeeded(s) || isOnAbandonedBranch(s),
                 isRecovering(s),
                 s.memory().terms().path(),
-                SlotRules.usable(s));
+                SlotRules.usable(s),
+                Optional.of(
+                        s.local().recovery().map(RecoveryFacts::physicalSlots).orElse(Set.of())));
     }
 
     /** The floor to publish with a renewal; empty unless this member leads in synchronous mode. */
@@ -47,8 +51,9 @@ public final class ElectionReports {
     }
 
     /** The status to publish with a release of the lease, if any. */
-    public static Optional<ClusterStatus> lastStatus(Situation s, Optional<Lsn> position) {
-        return Handovers.lastStatus(s, position);
+    public static Optional<ClusterStatus> lastStatus(Situation s, Effect.Release release) {
+        return Handovers.lastStatus(s, release.position())
+                .map(status -> release.crash().map(status::withCrashRelease).orElse(status));
     }
 
     /** Whether this member can be expected to report its WAL position without an operator. */

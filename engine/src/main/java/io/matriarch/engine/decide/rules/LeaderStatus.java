@@ -47,7 +47,8 @@ public record LeaderStatus(
                         ElectionReports.floor(s),
                         currentSite(s),
                         SlotRules.current(s),
-                        Maintenance.unfencedInStatus(s)));
+                        Maintenance.unfencedInStatus(s),
+                        CrashReleases.published(s).filter(any -> !s.primary())));
     }
 
     /** The positions of the leader's slots, and of the slot that the others keep for it. */

@@ -217,6 +217,17 @@ public final class Reasons {
                         .formatted(member, position, floor));
     }
 
+    Reason belowFinalPosition(String leader, Lsn end, Lsn position) {
+        String sentence =
+                "the WAL of %s ends at %s, but the crashed leader %s has WAL up to %s"
+                        .formatted(member, position, leader, end);
+        return new Reason(
+                Kind.LAG,
+                sentence,
+                sentence,
+                orFailOver("wait until PostgreSQL runs on " + leader));
+    }
+
     Reason catchUpFails(String source) {
         String sentence =
                 "%s could not fetch the WAL that it lacks from %s".formatted(member, source);

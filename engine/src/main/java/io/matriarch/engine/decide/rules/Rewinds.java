@@ -83,12 +83,14 @@ public final class Rewinds {
 
     /**
      * Crash recovery writes WAL, after which the server cannot follow a leader without a rewind. So
-     * it runs only before an election or a rewind.
+     * it runs only before an election or a rewind. After a crash handover, the server replays its
+     * WAL as a standby instead.
      */
     public static boolean needsCrashRecovery(Situation s) {
         return !s.local().standbyConfigured()
                 && !s.memory().actions().crashRecoveryTried()
-                && (s.unlocked() || isNeeded(s) && isPossible(s))
+                && (s.unlocked() && !CrashReleases.isFormerLeader(s)
+                        || isNeeded(s) && isPossible(s))
                 && s.local().control().filter(c -> UNCLEAN.contains(c.clusterState())).isPresent();
     }
 

@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
  * @param followed the primary cluster that this cluster followed, until a member accepts writes
  * @param grace the faults that are tolerated for a short time
  * @param requests the requests to this member that are not complete
+ * @param crash the state of a crash handover
  */
 public record Memory(
         BootstrapMemory bootstrap,
@@ -38,7 +39,8 @@ public record Memory(
         Optional<Agreement> agreement,
         Optional<Followed> followed,
         GraceMemory grace,
-        RequestMemory requests) {
+        RequestMemory requests,
+        CrashMemory crash) {
 
     /** The state of a daemon that has just started. */
     public static final Memory START =
@@ -54,7 +56,8 @@ public record Memory(
                     Optional.empty(),
                     Optional.empty(),
                     GraceMemory.START,
-                    RequestMemory.START);
+                    RequestMemory.START,
+                    CrashMemory.START);
 
     /**
      * The primary cluster of a standby cluster.
@@ -91,7 +94,8 @@ public record Memory(
                 agreement,
                 followed,
                 grace,
-                requests);
+                requests,
+                crash);
     }
 
     public Memory withActions(UnaryOperator<ActionMemory> change) {
@@ -107,13 +111,14 @@ public record Memory(
                 agreement,
                 followed,
                 grace,
-                requests);
+                requests,
+                crash);
     }
 
     public Memory withRewind(RewindMemory value) {
         return new Memory(
                 bootstrap, actions, value, leader, terms, election, health, synchrony, agreement,
-                followed, grace, requests);
+                followed, grace, requests, crash);
     }
 
     public Memory withLeader(UnaryOperator<LeaderMemory> change) {
@@ -129,7 +134,8 @@ public record Memory(
                 agreement,
                 followed,
                 grace,
-                requests);
+                requests,
+                crash);
     }
 
     public Memory withTerms(UnaryOperator<TermMemory> change) {
@@ -145,7 +151,8 @@ public record Memory(
                 agreement,
                 followed,
                 grace,
-                requests);
+                requests,
+                crash);
     }
 
     public Memory withElection(UnaryOperator<ElectionMemory> change) {
@@ -161,44 +168,52 @@ public record Memory(
                 agreement,
                 followed,
                 grace,
-                requests);
+                requests,
+                crash);
     }
 
     public Memory withHealth(HealthMemory value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, value, synchrony, agreement,
-                followed, grace, requests);
+                followed, grace, requests, crash);
     }
 
     public Memory withSynchrony(Synchrony value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, value, agreement,
-                followed, grace, requests);
+                followed, grace, requests, crash);
     }
 
     public Memory withAgreement(Optional<Agreement> value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, value,
-                followed, grace, requests);
+                followed, grace, requests, crash);
     }
 
     public Memory withFollowed(Optional<Followed> value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
-                value, grace, requests);
+                value, grace, requests, crash);
     }
 
     public Memory withGrace(GraceMemory value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
-                followed, value, requests);
+                followed, value, requests, crash);
     }
 
     public Memory withRequests(UnaryOperator<RequestMemory> change) {
         RequestMemory value = change.apply(requests);
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
-                followed, grace, value);
+                followed, grace, value, crash);
+    }
+
+    public Memory withCrash(UnaryOperator<CrashMemory> change) {
+        CrashMemory value = change.apply(crash);
+        return new Memory(
+                bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
+                followed, grace, requests, value);
     }
 
     /** Forgets the term and the writes of the last lease, because another member may have led. */

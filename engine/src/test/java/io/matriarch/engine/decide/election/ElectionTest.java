@@ -542,7 +542,8 @@ class ElectionTest {
                     deferralOver,
                     catchUpOver,
                     missingSlots,
-                    Map.of());
+                    Map.of(),
+                    Optional.empty());
         }
     }
 }

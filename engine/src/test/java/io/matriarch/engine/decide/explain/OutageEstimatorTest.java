@@ -199,7 +199,8 @@ class OutageEstimatorTest {
                 local.copy(),
                 new WalReceiverTimes(
                         Optional.of(wall(lastWal)), disconnected.map(OutageEstimatorTest::wall)),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private ClusterView view(int at) {

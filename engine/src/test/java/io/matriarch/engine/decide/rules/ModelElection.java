@@ -171,7 +171,8 @@ final class ModelElection {
                         deferralOver,
                         catchUpOver,
                         Map.of(),
-                        Map.of()));
+                        Map.of(),
+                        Optional.empty()));
     }
 
     private Contender contender(int member, boolean willing) {

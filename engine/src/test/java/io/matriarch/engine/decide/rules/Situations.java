@@ -1216,6 +1216,7 @@ public final class Situations {
                         floor,
                         leader.or(() -> formerLeader).map(placements::get).flatMap(Placement::site),
                         logicalSlots,
+                        Optional.empty(),
                         Optional.empty()),
                 failsafe,
                 snapshot());

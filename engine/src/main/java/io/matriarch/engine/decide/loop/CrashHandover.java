@@ -1,0 +1,288 @@
+package io.matriarch.engine.decide.loop;
+
+import static io.matriarch.engine.decide.rules.Move.say;
+import static io.matriarch.engine.decide.rules.Rule.maybe;
+import static io.matriarch.engine.decide.rules.Rule.rule;
+
+import io.matriarch.engine.decide.rules.Candidates;
+import io.matriarch.engine.decide.rules.Check;
+import io.matriarch.engine.decide.rules.CrashChoice;
+import io.matriarch.engine.decide.rules.CrashChoices;
+import io.matriarch.engine.decide.rules.CrashReleases;
+import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Maintenance;
+import io.matriarch.engine.decide.rules.Move;
+import io.matriarch.engine.decide.rules.Rule;
+import io.matriarch.engine.decide.rules.StandbyCluster;
+import io.matriarch.engine.decide.rules.SynchronousRules;
+import io.matriarch.engine.decide.state.BootstrapMemory.Initializing;
+import io.matriarch.engine.decide.state.CrashMemory;
+import io.matriarch.engine.decide.state.CrashMemory.Attempt;
+import io.matriarch.engine.decide.state.CrashMemory.Stage;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.RunningAction;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.CrashRelease;
+import io.matriarch.engine.model.WalPosition;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.RecoveryFacts;
+import io.matriarch.engine.port.WalOffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A leader whose crash recovery would be long gives its last WAL to a standby, and then releases
+ * the lease. Until the release, any failure makes it recover in place. {@link CrashChoices} decides
+ * whether it tries, and {@link WalOffers} is the standby's part.
+ */
+final class CrashHandover {
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    /** A recovery that is interrupted starts over, so the choice must be made early. */
+    private static final Duration CHOICE_LIMIT = Duration.ofSeconds(1);
+
+    private static final Duration CONFIRMATION_LIMIT = Duration.ofSeconds(1);
+
+    /** If no member has the lease by then, the successor may have failed. */
+    private static final Duration SUCCESSOR_WAIT = Duration.ofSeconds(3);
+
+    // spotless:off
+    static final List<Rule> RULES = List.of(
+        rule(131, "The leader's PostgreSQL has crashed and crash_handover is on: stop its recovery if a standby can accept writes sooner",
+            CrashHandover::mustChoose, CrashHandover::choose).unlessInMaintenance(),
+        maybe(133, "The crash handover cannot go on: keep the lease, and recover in place",
+            CrashHandover::isUnderWay, s -> hindrance(s).map(why -> giveUp(s, why))),
+        rule(135, "The successor is fetching the last WAL of the crashed leader: wait",
+            s -> s.memory().crash().isAt(Stage.SENDING),
+            s -> say(s, "waiting until " + attempt(s).successor() + " has fetched all WAL").lookAgainSoon()),
+        rule(137, "The crashed leader has found the end of its WAL: send what the successor lacks, and release the lease when it has all",
+            CrashHandover::isUnderWay, CrashHandover::sendOrRelease));
+
+    static final Rule AWAIT_SUCCESSOR =
+        rule(623, "This member has released the lease in a crash handover: wait for the new leader",
+            s -> !s.namesOtherLeader() && s.memory().crash().isAt(Stage.RELEASED) && isWithin(s, SUCCESSOR_WAIT),
+            s -> say(s, "waiting for the new leader").lookAgainSoon());
+    // spotless:on
+
+    private CrashHandover() {}
+
+    /** The memory before the rules of a cycle. */
+    static CrashMemory remembered(Situation s) {
+        CrashMemory memory = s.memory().crash();
+        if (s.running() && s.action().isEmpty() || s.namesOtherLeader() && !s.leading()) {
+            memory = memory.withAttempt(Optional.empty());
+        } else if (!s.leading() && !memory.isAt(Stage.RELEASED)) {
+            memory = memory.withAttempt(memory.attempt().map(it -> it.at(Stage.DECLINED, s.now())));
+        }
+        if (s.namesOtherLeader()) {
+            return memory.withLimitedSince(OptionalLong.empty());
+        }
+        return CrashReleases.ofLastTerm(s).isPresent()
+                ? memory.withLimitedSince(OptionalLong.of(s.now()))
+                : memory;
+    }
+
+    /** The memory after {@link PostgresAction.StopAtEndOfWal}. */
+    static Memory stopped(Situation s, ActionResult result) {
+        if (!s.memory().crash().isAt(Stage.STOPPING)) {
+            return s.memory();
+        }
+        Attempt next = attempt(s).at(Stage.STOPPED, s.now());
+        return with(
+                s.memory(),
+                result instanceof ActionResult.EndOfWal wal
+                        ? next.withEnd(wal.end())
+                        : next.withFailure(Optional.of("the stop " + result.describe())));
+    }
+
+    /** The memory after the successor's response. That of an earlier attempt is ignored. */
+    static Memory answered(Memory memory, Event.WalOfferAnswered e) {
+        return memory.crash()
+                .attempt()
+                .filter(it -> it.stage() == Stage.SENDING)
+                .filter(it -> it.end().equals(Optional.of(e.offer().end())))
+                .map(it -> with(memory, it.at(Stage.CONFIRMING, e.at()).withFailure(e.failure())))
+                .orElse(memory);
+    }
+
+    private static boolean mustChoose(Situation s) {
+        CrashMemory memory = s.memory().crash();
+        return s.settings().crashHandover()
+                && (memory.attempt().isEmpty() || memory.isAt(Stage.CHOOSING))
+                && s.local().recovery().filter(RecoveryFacts::crashed).isPresent()
+                && !s.running()
+                && s.view().isPresent()
+                && s.hasClusterData()
+                && StandbyCluster.allowsWrites(s)
+                && s.recorded().lastLeader().filter(s::isThisMember).isPresent()
+                && s.handover().isEmpty()
+                && !s.ordered(Order.Shutdown.class)
+                && s.memory().bootstrap().initializing() == Initializing.NO
+                && s.action().filter(it -> !startsStandby(it)).isEmpty()
+                && !StoppedLeader.failsOverAtOnce(s);
+    }
+
+    /** A fenced leader starts read-only while the DCS is unreachable. */
+    private static boolean startsStandby(RunningAction running) {
+        return running.action() instanceof PostgresAction.StartStandby;
+    }
+
+    private static Move choose(Situation s) {
+        Attempt attempt = s.memory().crash().attempt().orElse(Attempt.begin(s.now()));
+        CrashChoice choice = CrashChoices.of(s);
+        if (choice instanceof CrashChoice.HandOver to) {
+            return stop(s, attempt, to);
+        }
+        if (choice instanceof CrashChoice.Ask ask
+                && s.now() - attempt.since() < CHOICE_LIMIT.toNanos()) {
+            return say(s, "PostgreSQL has crashed; checking whether a standby can take over")
+                    .remembering(with(s.memory(), attempt))
+                    .probing(ask.check())
+                    .lookAgainAfter(POLL);
+        }
+        String why =
+                choice instanceof CrashChoice.Recover recover
+                        ? recover.reason()
+                        : "not all members have responded in time";
+        Memory declined = with(s.memory(), attempt.at(Stage.DECLINED, s.now()));
+        return say(s, "PostgreSQL has crashed; recovering in place, because " + why)
+                .remembering(
+                        CrashChoices.isLimited(s)
+                                ? declined.withCrash(
+                                        it -> it.withLimitedSince(OptionalLong.of(s.now())))
+                                : declined)
+                .then(new Effect.DecideAgain());
+    }
+
+    private static Move stop(Situation s, Attempt attempt, CrashChoice.HandOver to) {
+        Move move =
+                say(
+                        s,
+                        "PostgreSQL has crashed; handing over to %s, because %s"
+                                .formatted(to.successor(), to.reason()));
+        if (s.action().isEmpty()) {
+            Attempt stopping = attempt.at(Stage.STOPPING, s.now()).withSuccessor(to.successor());
+            return move.start(new PostgresAction.StopAtEndOfWal())
+                    .remembering(with(s.memory(), stopping));
+        }
+        Move waiting = move.remembering(with(s.memory(), attempt)).lookAgainAfter(POLL);
+        return s.action().get().cancelled() ? waiting : waiting.then(new Effect.CancelAction());
+    }
+
+    private static boolean isUnderWay(Situation s) {
+        CrashMemory memory = s.memory().crash();
+        return memory.isAt(Stage.STOPPED)
+                || memory.isAt(Stage.SENDING)
+                || memory.isAt(Stage.CONFIRMING);
+    }
+
+    private static Optional<String> hindrance(Situation s) {
+        Attempt attempt = attempt(s);
+        if (attempt.end().isEmpty()) {
+            return attempt.failure();
+        }
+        if (s.view().isEmpty()) {
+            return Optional.of("the DCS is not accessible");
+        }
+        if (isInterrupted(s)) {
+            return Optional.of("the operator has intervened");
+        }
+        boolean current =
+                s.recorded().lastLeader().filter(s::isThisMember).isPresent()
+                        && s.recorded()
+                                .branch()
+                                .filter(it -> !attempt.end().get().branch().includes(it))
+                                .isEmpty();
+        return current
+                ? CrashChoices.clusterObstacle(s)
+                : Optional.of("another member has led since");
+    }
+
+    private static boolean isInterrupted(Situation s) {
+        return s.local().postmasterAlive()
+                || s.ordered(Order.Shutdown.class)
+                || Maintenance.leavesPostgresToOperator(s);
+    }
+
+    private static Move sendOrRelease(Situation s) {
+        Attempt attempt = attempt(s);
+        WalPosition end = attempt.end().orElseThrow();
+        Check ready =
+                Candidates.forCrashHandover(s).isReady(s.member(attempt.successor()), end.end());
+        if (ready instanceof Check.Yes) {
+            return SynchronousRules.beforeRelease(s).orElseGet(() -> release(s, attempt));
+        }
+        if (attempt.stage() == Stage.STOPPED) {
+            Duration limit = CrashChoices.transferLimit(s, attempt.successor(), end.end());
+            return say(
+                            s,
+                            "sending the WAL up to %s to %s"
+                                    .formatted(end.end(), attempt.successor()))
+                    .then(
+                            new Effect.OfferWal(
+                                    attempt.successor(), new WalOffer(s.me().name(), end), limit))
+                    .remembering(with(s.memory(), attempt.at(Stage.SENDING, s.now())))
+                    .lookAgainSoon();
+        }
+        // The WAL may have arrived by streaming although the transfer has failed.
+        boolean mayBecomeReady = ready instanceof Check.Ask || attempt.failure().isEmpty();
+        if (mayBecomeReady && isWithin(s, CONFIRMATION_LIMIT)) {
+            return say(s, "waiting until " + attempt.successor() + " reports all WAL")
+                    .probing(ready)
+                    .lookAgainAfter(POLL);
+        }
+        String why =
+                ready instanceof Check.No no
+                        ? no.words()
+                        : attempt.successor() + " does not respond";
+        return giveUp(
+                s,
+                attempt.failure()
+                        .map(it -> attempt.successor() + " could not fetch the WAL: " + it)
+                        .orElse(why));
+    }
+
+    private static Move release(Situation s, Attempt attempt) {
+        WalPosition end = attempt.end().orElseThrow();
+        CrashRelease release =
+                new CrashRelease(
+                        s.term().orElseThrow().number(), s.me().name(), attempt.successor(), end);
+        return say(
+                        s,
+                        "releasing the leader key, because %s has all WAL up to %s"
+                                .formatted(attempt.successor(), end.end()))
+                .onSuccess("handed over to " + attempt.successor() + " after a crash")
+                .then(new Effect.Release(Optional.of(end.end()), Optional.of(release)))
+                .remembering(with(s.memory(), attempt.at(Stage.RELEASED, s.now())));
+    }
+
+    /** The other rules start a server that may not simply go on as the primary. */
+    private static Move giveUp(Situation s, String why) {
+        Move move =
+                say(s, "cancelled the crash handover, because " + why)
+                        .remembering(with(s.memory(), attempt(s).at(Stage.DECLINED, s.now())));
+        return s.leadingStill()
+                        && s.view().isPresent()
+                        && !s.local().standbyConfigured()
+                        && !isInterrupted(s)
+                        && StandbyCluster.allowsWrites(s)
+                ? move.start(new PostgresAction.StartPrimary(s.startTimeout()))
+                : move.then(new Effect.DecideAgain());
+    }
+
+    private static boolean isWithin(Situation s, Duration limit) {
+        return s.now() - attempt(s).since() < limit.toNanos();
+    }
+
+    private static Attempt attempt(Situation s) {
+        return s.memory().crash().attempt().orElseThrow();
+    }
+
+    private static Memory with(Memory memory, Attempt attempt) {
+        return memory.withCrash(it -> it.withAttempt(Optional.of(attempt)));
+    }
+}

@@ -1,0 +1,58 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.election.Ballot;
+import io.matriarch.engine.decide.state.CrashMemory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.CrashRelease;
+import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Term;
+import java.util.Optional;
+
+/** What the members conclude from the {@link CrashRelease} in {@code /status}. */
+public final class CrashReleases {
+    private CrashReleases() {}
+
+    static Optional<CrashRelease> published(Situation s) {
+        return s.view()
+                .or(s::lastView)
+                .flatMap(view -> view.status().crashRelease())
+                .filter(any -> StandbyCluster.allowsWrites(s));
+    }
+
+    /** The crash handover that has ended the newest known term, if any. */
+    public static Optional<CrashRelease> ofLastTerm(Situation s) {
+        return published(s).filter(it -> it.term() >= s.term().map(Term::number).orElse(0L));
+    }
+
+    /** Whether this member has handed over after its crash. Also true for a restarted daemon. */
+    static boolean isFormerLeader(Situation s) {
+        return s.memory().crash().isAt(CrashMemory.Stage.RELEASED)
+                || published(s).filter(it -> s.isThisMember(it.leader())).isPresent();
+    }
+
+    static Optional<Ballot.Handover> forBallot(Situation s) {
+        return published(s)
+                .map(
+                        it ->
+                                new Ballot.Handover(
+                                        it, ofLastTerm(s).isPresent(), leaderResponds(s, it)));
+    }
+
+    private static boolean leaderResponds(Situation s, CrashRelease release) {
+        return Ballots.response(s, release.leader())
+                .flatMap(PeerStatus::election)
+                .filter(ElectionReport::hasData)
+                .filter(report -> !isReplaced(s, release.leader(), report))
+                .filter(
+                        report ->
+                                report.wal()
+                                        .filter(wal -> release.end().end().after(wal.end()))
+                                        .isEmpty())
+                .isPresent();
+    }
+
+    private static boolean isReplaced(Situation s, String name, ElectionReport report) {
+        return s.term().filter(term -> term.isReplaced(name, Optional.of(report.id()))).isPresent();
+    }
+}
