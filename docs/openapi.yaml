@@ -1406,6 +1406,14 @@ components:
             address: {type: string}
             members: {type: array, items: {type: string}, description: The responding members whose hosts have the address.}
         hints: {type: array, items: {type: string}, description: Advice that raises no alert. Only the primary has any.}
+        if_postgres_crashes:
+          type: object
+          description: Only from a leader that runs the primary, and not in maintenance mode.
+          required: [wal_bytes, sentence]
+          properties:
+            wal_bytes: {type: integer, description: How much WAL crash recovery would replay.}
+            successor: {type: string, description: The member that would take over in a crash handover.}
+            sentence: {type: string}
         if_store_is_silent: {type: string, description: What would happen during a DCS outage.}
         if_site_is_lost:
           type: object

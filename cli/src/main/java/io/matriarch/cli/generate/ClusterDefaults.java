@@ -90,6 +90,7 @@ final class ClusterDefaults {
             settings.put("failsafe_mode", true);
         }
         settings.put("synchronous_mode", synchronous);
+        settings.put("crash_handover", true);
         if (synchronous && cluster.members().get(0).site().isPresent()) {
             settings.put("synchronous_cross_site", "prefer_remote");
         }

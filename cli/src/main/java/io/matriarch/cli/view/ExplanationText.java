@@ -50,6 +50,7 @@ public record ExplanationText(ExplanationDocument document, Clock clock) {
         lines.addAll(procedure);
         lines.add("");
         document.ifLeaderIsLost().ifPresent(failover -> lines.add(failover.sentence() + "."));
+        document.ifPostgresCrashes().ifPresent(crash -> lines.add(crash.sentence() + "."));
         // Without a primary, a sentence about a DCS outage would only point to the wrong cause.
         if (!hasNoPrimary()) {
             lines.add(document.ifStoreIsSilent() + ".");

@@ -81,6 +81,7 @@ class ExplainEndpointsTest {
                         List.of(TAGGED),
                         new Succession(
                                 List.of(), OptionalLong.empty(), Duration.ofSeconds(30), "nobody"),
+                        Optional.empty(),
                         "pg1 stops",
                         Optional.empty(),
                         List.of()));

@@ -234,6 +234,9 @@ final class SampleStates {
                         members,
                         new Explanation.Succession(
                                 List.of("pg3"), OptionalLong.of(0), Duration.ofSeconds(30), "pg3"),
+                        Optional.of(
+                                new Explanation.Crash(
+                                        1L << 30, Optional.of("pg3"), "pg3 takes over")),
                         "pg1 stops",
                         Optional.of(
                                 new SiteLosses(
@@ -273,6 +276,7 @@ final class SampleStates {
                         leader,
                         members,
                         new Explanation.Succession(List.of(), unknown, Duration.ZERO, ""),
+                        Optional.empty(),
                         "",
                         leader.map(any -> new SiteLosses(List.of(), "")),
                         List.of()));

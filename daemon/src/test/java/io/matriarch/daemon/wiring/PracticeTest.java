@@ -44,6 +44,7 @@ class PracticeTest {
                                     List.of(),
                                     new Succession(
                                             List.of(), OptionalLong.empty(), Duration.ZERO, ""),
+                                    Optional.empty(),
                                     "",
                                     Optional.empty(),
                                     List.of()));

@@ -31,6 +31,7 @@ public record ExplanationDocument(
         Optional<List<Problem>> problems,
         Optional<Leader> leader,
         Optional<Failover> ifLeaderIsLost,
+        Optional<Explanation.Crash> ifPostgresCrashes,
         String ifStoreIsSilent,
         Optional<Sites> ifSiteIsLost,
         List<CandidateStatus> members,
@@ -72,6 +73,7 @@ public record ExplanationDocument(
                 source.leader().map(ExplanationDocument::toLeader),
                 Optional.of(
                         new Failover(next.successors(), next.atRisk(), within, next.sentence())),
+                source.ifPostgresCrashes(),
                 source.ifStoreIsSilent(),
                 source.ifSiteIsLost().map(it -> new Sites(it.sites(), it.assumption())),
                 source.prospects().stream().map(CandidateStatus::of).toList(),

@@ -19,6 +19,7 @@ import java.util.OptionalLong;
  * @param leader absent while nobody leads
  * @param prospects of the other members, by name
  * @param ifLeaderDies what would come next
+ * @param ifPostgresCrashes empty unless the leader tells, and runs the primary
  * @param ifStoreIsSilent what comes, or would come, of that; one sentence
  * @param ifSiteIsLost empty without sites or without a leader
  * @param othersWithVirtualIp the other members that have reported the virtual IP address
@@ -33,6 +34,7 @@ public record Explanation(
         Optional<Leadership> leader,
         List<Prospect> prospects,
         Succession ifLeaderDies,
+        Optional<Crash> ifPostgresCrashes,
         String ifStoreIsSilent,
         Optional<SiteLosses> ifSiteIsLost,
         List<String> othersWithVirtualIp) {
@@ -75,6 +77,14 @@ public record Explanation(
             return reasons.stream().allMatch(Reason::yields);
         }
     }
+
+    /**
+     * What would follow a crash of the primary.
+     *
+     * @param walBytes how much WAL its crash recovery would replay
+     * @param successor the member that it would hand over to; empty if it would recover in place
+     */
+    public record Crash(long walBytes, Optional<String> successor, String sentence) {}
 
     /**
      * What follows the loss of a leader.

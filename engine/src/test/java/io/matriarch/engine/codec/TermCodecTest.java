@@ -10,6 +10,7 @@ import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterStatus;
+import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
@@ -107,6 +108,20 @@ class TermCodecTest {
         assertThat(status.unfenced()).contains(new ClusterStatus.Unfenced(5, "b"));
         assertThat(status.floor().orElseThrow().flushedBy("b")).isEqualTo(new Lsn(900));
         assertThat(status.floor().orElseThrow().flushedBy("c")).isEqualTo(Lsn.ZERO);
+        assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
+    }
+
+    @Test
+    void theStatusHasTheFinalPositionOfACrashHandover() {
+        String text =
+                """
+   {"optime":900,"matriarch_crash_handover":{"term":5,"leader":"a","successor":"b",\
+   "wal_branch":{"timeline":1,"switchpoints":[]},"wal_end":900}}""";
+
+        ClusterStatus status = ValueReader.status(text);
+
+        assertThat(status.crashRelease())
+                .contains(new CrashRelease(5, "a", "b", wal(Branch.FIRST, 900)));
         assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
     }
 

@@ -21,7 +21,7 @@ final class DynamicTables {
             master_stop_timeout | integer s | | once | Old name of `primary_stop_timeout`.
             primary_health | section | | each | [Failover from a primary that hangs](primary-health.md).
             primary_race_backoff | integer 0.. s | 0 | once | How long replicas delay the leader election while they still receive WAL from the former leader.
-            crash_handover | boolean | off | once | After a crash with a long recovery, the leader gives its WAL and its lease to a standby. No commit is lost.
+            crash_handover | boolean | off | once | After a crash with a long recovery, the leader [hands over to a standby](crash-handover.md), without data loss.
             synchronous_mode | boolean quorum | off | once | Use [synchronous replication](synchronous.md): commits wait for standbys.
             synchronous_mode_strict | boolean | off | once | Block commits while no synchronous standby is available.
             synchronous_node_count | integer 1.. | 1 | once | Number of standbys that must confirm each commit.

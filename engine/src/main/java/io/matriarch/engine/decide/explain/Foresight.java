@@ -111,6 +111,7 @@ public final class Foresight {
                 List.of(),
                 new Explanation.Succession(
                         List.of(), OptionalLong.empty(), Duration.ZERO, sentence),
+                Optional.empty(),
                 Reasons.mine(here).silentStore().remedy(),
                 Optional.empty(),
                 List.of());
@@ -129,6 +130,7 @@ public final class Foresight {
                 cluster.leader().map(name -> leadership(name, journal)),
                 prospects,
                 outlook.withoutLeader(prospects),
+                CrashOutlook.of(here),
                 outlook.withoutStore(),
                 new SiteOutlook(here, cluster, problems, dcs.voters()).losses(),
                 here.peers().entrySet().stream()

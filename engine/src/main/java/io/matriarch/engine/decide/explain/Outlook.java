@@ -49,7 +49,11 @@ final class Outlook {
                                 + " (or "
                                 + either(others)
                                 + ", if it has more WAL by then)";
-        return new Succession(names, risk, ttl, sentence(next, others.isEmpty(), risk, ttl));
+        return new Succession(
+                names,
+                risk,
+                ttl,
+                sentence(next, others.isEmpty(), risk, ttl) + CrashOutlook.backlog(here, names));
     }
 
     private static OptionalLong risk(List<Prospect> first) {

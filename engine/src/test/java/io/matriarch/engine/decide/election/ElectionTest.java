@@ -14,12 +14,14 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.matriarch.engine.decide.election.Verdict.Preference;
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ArchiveNeed;
 import io.matriarch.spi.Version;
 import java.time.Duration;
@@ -53,6 +55,43 @@ class ElectionTest {
                         of(A, primary("b")).request(null, "a"),
                         blocked),
                 arguments("b is stopped", of(A, stopped("b")), LEAD));
+    }
+
+    static Stream<Arguments> crashHandover() {
+        Verdict blocked =
+                new Verdict.Blocked(
+                        new Obstacle.BelowFinalPosition("c", new Lsn(1100), new Lsn(1000)));
+        SyncState listed = new SyncState(Optional.of("c"), List.of("a"), 0);
+        return Stream.of(
+                arguments(
+                        "the successor has all WAL",
+                        of(A, EQUAL).handedOver("a", 1000, true),
+                        LEAD),
+                arguments(
+                        "the successor ranks first",
+                        of(A, EQUAL).handedOver("b", 1000, true),
+                        new Verdict.Defer(EQUAL, Preference.SUCCESSOR, Optional.empty())),
+                arguments(
+                        "the successor is lost, and the leader has more",
+                        of(A, stopped("c")).handedOver("b", 1100, true),
+                        blocked),
+                arguments(
+                        "also for a synchronous standby",
+                        of(A, stopped("c")).key(listed).handedOver("b", 1100, true),
+                        blocked),
+                arguments("the leader is lost too", of(A).handedOver("b", 1100, false), LEAD),
+                arguments(
+                        "a manual failover",
+                        of(A, stopped("c")).handedOver("b", 1100, true).request(null, "a"),
+                        LEAD),
+                arguments(
+                        "a later promotion gave that WAL up",
+                        of(A, stopped("c")).history(SECOND).handedOver("b", 1100, true),
+                        LEAD),
+                arguments(
+                        "a catch-up does not time out",
+                        of(A, NOFAILOVER_AHEAD).handedOver("b", 1100, true).catchUpOver(),
+                        new Verdict.CatchUp(NOFAILOVER_AHEAD)));
     }
 
     static Stream<Arguments> eligibility() {
@@ -360,6 +399,7 @@ class ElectionTest {
         "emptyDcs",
         "otherPrimary",
         "eligibility",
+        "crashHandover",
         "ranking",
         "catchUp",
         "asynchronousDataLoss",
@@ -429,6 +469,7 @@ class ElectionTest {
         private Map<String, Integer> missingSlots = Map.of();
         private boolean checkTimeline;
         private long leaderPosition;
+        private Optional<Ballot.Handover> handover = Optional.empty();
         private Optional<Floor> floor = Optional.empty();
         private boolean hasStatus = true;
 
@@ -469,6 +510,18 @@ class ElectionTest {
                                             Optional.of(
                                                     new Floor.End(
                                                             new Lsn(position), new Version("s")))));
+            return this;
+        }
+
+        /** The crashed leader c has given its WAL up to this position to the successor. */
+        BallotBuilder handedOver(String successor, long position, boolean leaderResponds) {
+            WalPosition end = new WalPosition(Branch.FIRST, new Lsn(position));
+            handover =
+                    Optional.of(
+                            new Ballot.Handover(
+                                    new CrashRelease(1, "c", successor, end),
+                                    true,
+                                    leaderResponds));
             return this;
         }
 
@@ -543,7 +596,7 @@ class ElectionTest {
                     catchUpOver,
                     missingSlots,
                     Map.of(),
-                    Optional.empty());
+                    handover);
         }
     }
 }
