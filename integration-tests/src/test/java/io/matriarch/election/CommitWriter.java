@@ -22,7 +22,7 @@ public final class CommitWriter implements Runnable {
             "insert into commits values (?)"
                     + " returning substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)";
     private static final String READ_ONLY = "25006";
-    private static final Duration USUAL_PAUSE = Duration.ofMillis(50);
+    static final Duration USUAL_PAUSE = Duration.ofMillis(50);
     private static final long RECONNECT_MILLIS = 200;
 
     private final String member;

@@ -91,8 +91,13 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
 
     /** Starts a cluster as {@code generate cluster} writes it. Its REST API needs TLS. */
     public Node startGenerated() throws Exception {
-        prepare(Lab.prepareWithTls(LabPlan.Product.MATRIARCH, Product.home()));
+        prepareGenerated();
         return startMembers();
+    }
+
+    /** Writes the files of such a cluster, but starts no member. */
+    void prepareGenerated() throws LabException, IOException {
+        prepare(Lab.prepareWithTls(LabPlan.Product.MATRIARCH, Product.home()));
     }
 
     /** Starts the members of a prepared cluster, and returns the primary once it is healthy. */

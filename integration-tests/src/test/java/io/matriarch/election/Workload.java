@@ -3,6 +3,7 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -25,6 +26,11 @@ public final class Workload implements AutoCloseable {
 
     /** Starts writers on these members only. */
     public static Workload start(TestCluster cluster, List<Node> nodes) {
+        return start(cluster, nodes, "", CommitWriter.USUAL_PAUSE);
+    }
+
+    /** The same with options for their sessions, and this pause between two commits. */
+    static Workload start(TestCluster cluster, List<Node> nodes, String options, Duration pause) {
         Workload workload = new Workload(cluster);
         for (Node node : nodes) {
             CommitWriter writer =
@@ -32,6 +38,8 @@ public final class Workload implements AutoCloseable {
                             node.name(),
                             node.address(),
                             cluster.lab().password(),
+                            options,
+                            pause,
                             workload.commits::add);
             Thread thread = new Thread(writer, "writer-" + node.name());
             thread.setDaemon(true);
