@@ -92,7 +92,7 @@ public final class Rehearsals {
                             runner.warning()));
         }
 
-        Optional<Move> move = Switchover.next(leaders);
+        Optional<Move> move = Switchover.afterReplay(leaders);
         boolean possible = move.filter(Rehearsals::handsOver).isPresent();
         if (!possible) {
             return refused(move.map(Rehearsals::why).orElse("nothing would be done"), prospects);
@@ -109,6 +109,7 @@ public final class Rehearsals {
                         + leader
                         + " would follow it"
                         + excludedStandbys(next)
+                        + CrashOutlook.backlog(here, next)
                         + delay(leaders);
         return request.leader().isPresent()
                 ? new Rehearsal(

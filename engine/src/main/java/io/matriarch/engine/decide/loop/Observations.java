@@ -80,7 +80,9 @@ public final class Observations {
                 tenure(s),
                 s.leading() && s.primary() ? OptionalLong.of(s.epoch()) : last.ledEpoch(),
                 HandingOver.remembered(s),
-                last.streamAwaitedSince(),
+                s.view().flatMap(ClusterView::failover).isPresent()
+                        ? last.streamAwaitedSince()
+                        : OptionalLong.empty(),
                 s.since(last.unprovenSince(), writesWithoutLease(s, initializing)),
                 s.since(last.uselessSince(), isLeaderDown(s, initializing)),
                 confirmed(s),

@@ -38,11 +38,18 @@ public final class Switchover {
     /** After a restart of the primary, a standby reconnects within wal_retrieve_retry_interval. */
     private static final Duration STREAM_WAIT = Duration.ofSeconds(12);
 
+    /** Replay delays a promotion, but costs no writes while the primary still runs. */
+    private static final Duration REPLAY_WAIT = Duration.ofSeconds(10);
+
+    private static final long SMALL_BACKLOG = 64L << 20;
+
     private final Situation s;
     private final FailoverRequest request;
     private final String action;
+    private final boolean awaitsReplay;
 
-    private Switchover(Situation s, FailoverRequest request) {
+    private Switchover(Situation s, FailoverRequest request, boolean awaitsReplay) {
+        this.awaitsReplay = awaitsReplay;
         this.s = s;
         this.request = request;
         this.action = request.action();
@@ -50,10 +57,19 @@ public final class Switchover {
 
     /** The leader's next step; empty if there is no request to act on. */
     public static Optional<Move> next(Situation s) {
+        return next(s, true);
+    }
+
+    /** The same without the wait for the candidate's replay, which never ends in a refusal. */
+    public static Optional<Move> afterReplay(Situation s) {
+        return next(s, false);
+    }
+
+    private static Optional<Move> next(Situation s, boolean awaitsReplay) {
         return s.cluster()
                 .failover()
                 .filter(any -> !isOnHold(s))
-                .map(request -> new Switchover(s, request).next());
+                .map(request -> new Switchover(s, request, awaitsReplay).next());
     }
 
     /** A scheduled switchover does not run in maintenance mode. */
@@ -149,6 +165,9 @@ public final class Switchover {
         if (!candidateStreams()) {
             return awaitStream();
         }
+        if (isWorthAwaitingReplay()) {
+            return awaitingCandidate(action + ": waiting until the candidate has replayed its WAL");
+        }
         Move stop =
                 HandingOver.stop(
                         s,
@@ -184,17 +203,36 @@ public final class Switchover {
                 .anyMatch(member -> member != null && request.accepts(member));
     }
 
+    /** A scheduled request would become stale, and paused poolers keep their clients waiting. */
+    private boolean isWorthAwaitingReplay() {
+        return awaitsReplay
+                && s.primary()
+                && !request.isManualFailover()
+                && !request.isScheduled()
+                && s.memory().requests().pause().isEmpty()
+                && !hasWaitedLongerThan(REPLAY_WAIT)
+                && Candidates.forHandover(s).leastBacklog(request) > SMALL_BACKLOG;
+    }
+
+    private boolean hasWaitedLongerThan(Duration limit) {
+        return s.now() - s.memory().leader().streamAwaitedSince().orElse(s.now()) > limit.toNanos();
+    }
+
+    private Move awaitingCandidate(String message) {
+        OptionalLong since = s.since(s.memory().leader().streamAwaitedSince(), true);
+        return say(s, message)
+                .withLeader(it -> it.withStreamAwaitedSince(since))
+                .lookAgainAfter(POLL);
+    }
+
     private Move awaitStream() {
-        long since = s.memory().leader().streamAwaitedSince().orElse(s.now());
-        if (s.now() - since > STREAM_WAIT.toNanos()) {
+        if (hasWaitedLongerThan(STREAM_WAIT)) {
             return refuse(
                     "%s: no candidate is streaming from this member, %s is not possible"
                             .formatted(action, action));
         }
-        return say(s, action + ": waiting until the candidate is streaming")
-                .because(Reasons.mine(s).unstreamed(STREAM_WAIT))
-                .withLeader(it -> it.withStreamAwaitedSince(OptionalLong.of(since)))
-                .lookAgainAfter(POLL);
+        return awaitingCandidate(action + ": waiting until the candidate is streaming")
+                .because(Reasons.mine(s).unstreamed(STREAM_WAIT));
     }
 
     private Move refuse(String why) {

@@ -119,6 +119,16 @@ public final class Candidates {
                 && Ballots.ownStanding(s).share().after(other.share());
     }
 
+    /** The least WAL that a possible candidate of this request has received and not replayed. */
+    public long leastBacklog(FailoverRequest request) {
+        return eligible().stream()
+                .filter(member -> request.accepts(member) && whyNot(member).isEmpty())
+                .flatMap(member -> status(member).stream())
+                .mapToLong(status -> status.lsn().minus(status.replayed()))
+                .min()
+                .orElse(0);
+    }
+
     private Optional<String> requested() {
         return s.cluster().failover().flatMap(FailoverRequest::candidate);
     }

@@ -11,7 +11,8 @@ import java.util.OptionalLong;
  * @param tenure the lease that it holds
  * @param ledEpoch the epoch of the lease under which PostgreSQL last accepted writes
  * @param handover an early release of the lease, in progress or just done
- * @param streamAwaitedSince since when a switchover has waited for a candidate to stream
+ * @param streamAwaitedSince since when a switchover has waited for a candidate to stream or to
+ *     replay
  * @param unprovenSince since when a primary has run without any lease
  * @param uselessSince since when it has held the lease without accepting writes
  * @param confirmed the last sign that a standby receives this primary's WAL
