@@ -34,6 +34,10 @@ final class Peers {
     private final Runnable changed;
     private final Map<String, ServerAnswer> servers = new HashMap<>();
     private final Map<String, PeerAnswer> answers = new HashMap<>();
+
+    /** The REST API URL of the last request to each member. */
+    private final Map<String, Optional<String>> askedUrls = new HashMap<>();
+
     private Optional<Version> syncKey = Optional.empty();
 
     /** The last request for a switchover or failover that was seen. */
@@ -60,12 +64,14 @@ final class Peers {
                         .filter(status -> !status.runningAsPrimary())
                         .isPresent();
         answers.put(member.name(), new PeerAnswer(askedAt, true, Optional.empty()));
+        askedUrls.put(member.name(), member.apiUrl());
         Optional<Version> askedUnder = syncKey;
         port.probe(
                 member,
                 gone && !heard ? GONE : OTHERS,
                 status -> {
-                    if (askedUnder.equals(syncKey)) {
+                    if (askedUnder.equals(syncKey)
+                            && member.apiUrl().equals(askedUrls.get(member.name()))) {
                         answers.put(member.name(), new PeerAnswer(askedAt, false, status));
                         changed.run();
                     }
@@ -91,12 +97,24 @@ final class Peers {
 
     /** Forgets the answers that this view makes void. */
     void viewed(ClusterView view, String me) {
+        view.members().values().forEach(this::sawMemberKey);
         if (!view.failoverVersion().equals(requested)) {
             requested = view.failoverVersion();
             forgetSilence();
         }
         if (view.sync().leader().filter(name -> !name.equals(me)).isPresent()) {
             view.syncVersion().ifPresent(this::sawSyncKey);
+        }
+    }
+
+    /** A request that got no response at another address says nothing about the member. */
+    void sawMemberKey(Member key) {
+        Optional<PeerAnswer> answer = Optional.ofNullable(answers.get(key.name()));
+        if (key.apiUrl().isPresent()
+                && !key.apiUrl().equals(askedUrls.get(key.name()))
+                && answer.filter(it -> it.status().isEmpty()).isPresent()) {
+            answers.remove(key.name());
+            askedUrls.remove(key.name());
         }
     }
 

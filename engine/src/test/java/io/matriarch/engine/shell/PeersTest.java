@@ -81,4 +81,34 @@ class PeersTest implements PeerPort {
         lane.passed(Duration.ofSeconds(10));
         assertThat(isHeardWithoutARecord(1500)).isFalse();
     }
+
+    private static Member at(String host) {
+        return Member.answeringAt("c", Optional.of("http://" + host + ":8008/patroni"));
+    }
+
+    @Test
+    void aFailureAtAnOldAddressIsForgotten() {
+        takes = Duration.ofSeconds(5);
+        peers.ask(at("old"), false);
+        replies.remove().run();
+        peers.sawMemberKey(at("old"));
+        assertThat(peers.answers()).containsOnlyKeys("c");
+
+        peers.sawMemberKey(at("new"));
+        assertThat(peers.answers()).isEmpty();
+    }
+
+    @Test
+    void aTimeoutAtAnOldAddressDoesNotReplaceTheResponseFromTheNewOne() {
+        peers.ask(at("old"), false);
+        Runnable old = replies.remove();
+        peers.sawMemberKey(at("new"));
+        assertThat(peers.answers()).isEmpty();
+
+        peers.ask(at("new"), false);
+        replies.remove().run();
+        takes = Duration.ofSeconds(5);
+        old.run();
+        assertThat(peers.answers().get("c").status()).contains(STANDBY);
+    }
 }

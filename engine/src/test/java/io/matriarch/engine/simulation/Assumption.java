@@ -26,6 +26,11 @@ enum Assumption {
     CATCH_UP_TIMED_OUT,
     /** The winner had WAL that the standby with the commits lacks, so it could fetch nothing. */
     DIVERGED_WINNER,
+    /**
+     * The DCS was slow or unreachable for the standby with the commits, and the winner had not read
+     * the address of that standby when its promotion began.
+     */
+    UNKNOWN_ADDRESS,
 
     /** Two promotions that could not know of each other made one timeline number at one LSN. */
     IDENTICAL_TIMELINES,

@@ -28,6 +28,11 @@ final class Elections implements Observer {
     private final World world;
     private final Deque<Sample> samples = new ArrayDeque<>();
     private final Map<Node, Map<Node, WalEnd>> standbysAtElection = new HashMap<>();
+
+    /** The standbys whose address each winner could not know at its election. */
+    private final Map<Node, Set<Node>> unknownAtElection = new HashMap<>();
+
+    private final Map<Node, Set<Node>> unknownAtPromotion = new HashMap<>();
     private final Map<Node, Long> namedAt = new HashMap<>();
     private final Map<Node, Long> restApiBlockedAt = new HashMap<>();
     private final Map<Node, Long> fetchingSince = new HashMap<>();
@@ -52,6 +57,7 @@ final class Elections implements Observer {
     private boolean outOfDate;
 
     private long rolledBackAt = NEVER;
+    private long slowCommitsAt = NEVER;
 
     /** The WAL of each running standby at one time. */
     private record Sample(long at, Map<Node, WalEnd> standbys) {}
@@ -73,6 +79,9 @@ final class Elections implements Observer {
         if (store.holder().isPresent() && !store.holder().equals(lastLeader)) {
             lastLeader = store.holder();
             missedTerm.addAll(cluster.nodes());
+        }
+        if (store.commitsSlowly()) {
+            slowCommitsAt = world.nanos();
         }
         recovering.update();
         for (Node node : cluster.nodes()) {
@@ -136,6 +145,11 @@ final class Elections implements Observer {
             Map<Node, WalEnd> standbys = new LinkedHashMap<>(samples.getLast().standbys());
             standbys.keySet().removeIf(other -> !isReachableStandby(node, other));
             standbysAtElection.put(node, standbys);
+            unknownAtElection.put(
+                    node,
+                    standbys.keySet().stream()
+                            .filter(other -> !canKnowAddress(node, other))
+                            .collect(Collectors.toSet()));
             leaderAtElection.put(
                     node,
                     recovering
@@ -159,6 +173,11 @@ final class Elections implements Observer {
         if (action instanceof PostgresAction.FetchWal) {
             fetchingSince.putIfAbsent(node, world.nanos());
         } else if (action instanceof PostgresAction.Promote) {
+            unknownAtPromotion.put(
+                    node,
+                    unknownAtElection.getOrDefault(node, Set.of()).stream()
+                            .filter(other -> !node.hasMet(other))
+                            .collect(Collectors.toSet()));
             silentAtPromotion.put(
                     node,
                     cluster.nodes().stream()
@@ -178,6 +197,8 @@ final class Elections implements Observer {
         standbysAtElection.remove(primary);
         leaderAtElection.remove(primary);
         silentAtPromotion.remove(primary);
+        unknownAtElection.remove(primary);
+        unknownAtPromotion.remove(primary);
         fetchingSince.clear();
         forced.removeIf(node -> !node.server().isBeingPromoted());
     }
@@ -185,6 +206,16 @@ final class Elections implements Observer {
     /** Whether Patroni did not report all WAL of this standby at the last election. */
     boolean reportedTooLittle(Node standby) {
         return underreportedAtElection.contains(standby);
+    }
+
+    /** Whether the winner could not know the standby's address when it acquired the lease. */
+    boolean wasUnknownAtElection(Node winner, Node standby) {
+        return unknownAtElection.getOrDefault(winner, Set.of()).contains(standby);
+    }
+
+    /** Whether the winner still had not read that address when its promotion began. */
+    boolean wasUnknownAtPromotion(Node winner, Node standby) {
+        return unknownAtPromotion.getOrDefault(winner, Set.of()).contains(standby);
     }
 
     /** Whether the member took the lease as the candidate of a forced failover. */
@@ -210,15 +241,23 @@ final class Elections implements Observer {
                 && other.server().phase() == Server.Phase.STANDBY
                 && world.nanos() - other.server().enteredAt() > STEADY + SAMPLE
                 && !other.server().hang().wasOnWithin(STEADY + SAMPLE)
-                && responds(from, other);
+                && isReachable(from, other);
     }
 
     /** The other member's daemon runs, and this member can reach it and can know its address. */
     private boolean responds(Node from, Node other) {
+        return isReachable(from, other) && canKnowAddress(from, other);
+    }
+
+    private boolean canKnowAddress(Node from, Node other) {
+        return from.hasMet(other)
+                || !other.mayNotReachStore(STEADY) && world.nanos() - slowCommitsAt > STEADY;
+    }
+
+    private boolean isReachable(Node from, Node other) {
         return !other.isHelpless(STEADY, STEADY)
                 && world.nanos() - restApiBlockedAt.getOrDefault(other, NEVER) > STEADY
-                && cluster.network().talksFor(from.name(), other.name(), STEADY)
-                && (from.hasMet(other) || !other.mayNotReachStore(STEADY));
+                && cluster.network().talksFor(from.name(), other.name(), STEADY);
     }
 
     /**

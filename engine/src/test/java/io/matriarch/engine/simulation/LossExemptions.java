@@ -2,6 +2,7 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.simulation.CommitLedger.Batch;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +105,9 @@ final class LossExemptions implements Observer {
         if (copy.isEmpty()) {
             return Optional.of(Assumption.ASYNCHRONOUS_MODE);
         }
+        if (elections.wasUnknownAtPromotion(primary, copy.get())) {
+            return Optional.of(Assumption.UNKNOWN_ADDRESS);
+        }
         if (elections.hasCatchUpTimedOut(primary)) {
             return Optional.of(Assumption.CATCH_UP_TIMED_OUT);
         }
@@ -142,6 +146,10 @@ final class LossExemptions implements Observer {
         return elections.reachableCopies(loss.primary()).entrySet().stream()
                 .filter(standby -> loss.isPartlyIn(standby.getValue()))
                 .map(Map.Entry::getKey)
-                .findFirst();
+                // A copy at a known address comes first, because UNKNOWN_ADDRESS does not excuse
+                // it.
+                .min(
+                        Comparator.comparing(
+                                copy -> elections.wasUnknownAtPromotion(loss.primary(), copy)));
     }
 }

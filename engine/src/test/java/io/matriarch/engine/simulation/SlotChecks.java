@@ -87,6 +87,7 @@ final class SlotChecks implements Observer {
                     && world.nanos() - servedAt < WAIT
                     && !hasRequest(node)) {
                 elections.reachableCopies(node).keySet().stream()
+                        .filter(other -> !elections.wasUnknownAtElection(node, other))
                         .filter(other -> has(other, true) && canLead(other))
                         .findFirst()
                         .ifPresent(rival -> passedOver.put(node, rival));

@@ -265,7 +265,8 @@ final class Viewpoint {
                         known.vacancy(),
                         watch,
                         Arrivals.NONE,
-                        known.archiveNeed());
+                        known.archiveNeed(),
+                        Optional.empty());
         Memory memory = isHere(name) ? here.memory() : memoryOf(name);
         return memory.withElection(it -> election)
                 .withTerms(

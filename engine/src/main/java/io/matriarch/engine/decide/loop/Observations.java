@@ -51,11 +51,16 @@ public final class Observations {
                                         it.vacancy().update(s, wasPrimary),
                                         it.leaseWatch().update(s, seen.term()),
                                         it.arrivals().look(s),
-                                        archiveNeed(s)))
+                                        archiveNeed(s),
+                                        it.askedUrls().filter(any -> mayBePromoted(s))))
                 .withSynchrony(synchrony(s, seen.term()))
                 .withFollowed(StandbyCluster.followed(s))
                 .withGrace(grace(s))
                 .withCrash(it -> CrashHandover.remembered(s));
+    }
+
+    private static boolean mayBePromoted(Situation s) {
+        return !s.primary() && StandbyCluster.allowsWrites(s);
     }
 
     /** A leader that is promoted again in its own term has every commit that it acknowledged. */

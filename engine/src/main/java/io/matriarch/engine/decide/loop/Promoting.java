@@ -65,10 +65,13 @@ final class Promoting {
                 .orElseGet(say(s, "releasing the leader key because " + reason)::release);
     }
 
-    /** A lease that was not won, or a change since the election, needs a new election. */
+    /**
+     * A lease that was not won, or a change since the election, needs a new election. Otherwise
+     * only members that registered late are asked.
+     */
     private static Optional<Move> repeatElection(Situation s) {
         if (isElected(s) && !s.memory().synchrony().key().isContested(s.cluster().sync())) {
-            return Optional.empty();
+            return Candidacy.forLateMembers(s, why -> release(s, why));
         }
         return Candidacy.forHeldLease(
                 s,

@@ -8,17 +8,21 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.port.ArchiveNeed;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Runs the election for this member: collects the responses, then acts on the verdict. */
 public final class Candidacy {
@@ -66,7 +70,60 @@ public final class Candidacy {
     /** The memory after {@link #forHeldLease} has had no objection. */
     public static Memory afterHeldLease(Situation s) {
         ArchiveNeed archive = Election.archiveNeed(Ballots.of(s, ownRequest(s)));
-        return s.memory().withElection(it -> it.withArchiveNeed(archive));
+        return s.memory()
+                .withElection(it -> it.withArchiveNeed(archive).withAskedUrls(askedUrls(s)));
+    }
+
+    private static Optional<Map<String, String>> askedUrls(Situation s) {
+        return s.isForced(s.me().name())
+                ? Optional.empty()
+                : Optional.of(
+                        Ballots.electorate(s).stream()
+                                .collect(
+                                        Collectors.toMap(
+                                                Member::name, m -> m.apiUrl().orElseThrow())));
+    }
+
+    /**
+     * Before its promotion, the winner asks each member that has registered an address that the
+     * election did not know.
+     *
+     * @param release gives the lease up for a reason, so that a new election includes the member
+     * @return empty if no such member is a primary or has a larger share
+     */
+    public static Optional<Move> forLateMembers(Situation s, Function<String, Move> release) {
+        Set<Member> late = lateMembers(s);
+        return new FormerLeaders(s)
+                .requests(Set.of(), late)
+                .map(requests -> asking(s, requests))
+                .or(
+                        () ->
+                                late.stream()
+                                        .flatMap(member -> lateObjection(s, member.name()).stream())
+                                        .findFirst()
+                                        .map(release));
+    }
+
+    private static Set<Member> lateMembers(Situation s) {
+        Optional<Map<String, String>> asked = s.memory().election().askedUrls();
+        if (asked.isEmpty()) {
+            return Set.of();
+        }
+        return Ballots.electorate(s).stream()
+                .filter(m -> s.cluster().members().containsKey(m.name()))
+                .filter(m -> !m.apiUrl().orElseThrow().equals(asked.get().get(m.name())))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private static Optional<String> lateObjection(Situation s, String name) {
+        Optional<PeerStatus> status =
+                Ballots.response(s, name).filter(it -> !Ballots.isOtherCluster(s, it));
+        if (status.filter(PeerStatus::runningAsPrimary).isPresent()) {
+            return Optional.of(name + " registered after the election and is a primary");
+        }
+        return status.map(it -> Ballots.standing(s, it))
+                .filter(it -> it.onBranch() && it.share().after(Ballots.ownStanding(s).share()))
+                .map(any -> name + " registered after the election and has more WAL");
     }
 
     /** A switchover to another member is carried out after the promotion. */
@@ -220,7 +277,7 @@ public final class Candidacy {
                         .withActions(it -> it.withRetriedPromotionAt(retriedAt))
                         .withSynchrony(s.memory().synchrony().judgedBy(s.cluster().sync()))
                         .withTerms(it -> it.withElectedAfter(s.term()))
-                        .withElection(it -> it.withArchiveNeed(archive))
+                        .withElection(it -> it.withArchiveNeed(archive).withAskedUrls(askedUrls(s)))
                         .withActions(it -> it.withFailedPromotion(Optional.empty()));
         return Move.say(s, "trying to acquire the leader lease" + loss)
                 .then(new Effect.Acquire())

@@ -80,7 +80,8 @@ class UnfencedPrimaryRulesTest {
                         start.vacancy(),
                         LeaseWatch.freeSince(OptionalLong.of(secondsAgo(100))),
                         start.arrivals(),
-                        start.archiveNeed());
+                        start.archiveNeed(),
+                        start.askedUrls());
         return member().knowing(term(3, "b"))
                 .remembering(Memory.START.withElection(any -> election))
                 .optime(1000)
