@@ -99,7 +99,7 @@ record Actions(
         } else if (action instanceof PostgresAction.Rewind it) {
             return rewinder.rewind(it.leader(), cancellation);
         } else if (action instanceof PostgresAction.StopAtEndOfWal) {
-            return new ActionResult.Failed("this daemon cannot find the end of its WAL");
+            return server.stopAtEndOfWal();
         } else if (action instanceof PostgresAction.CrashRecovery it) {
             return recoverer.recover(it.floor(), cancellation);
         }

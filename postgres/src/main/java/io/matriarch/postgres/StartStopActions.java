@@ -15,6 +15,11 @@ import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerLifecycle;
+import io.matriarch.postgres.server.UncleanPrimary;
+import io.matriarch.postgres.wal.WalTail;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -68,6 +73,32 @@ record StartStopActions(
             callbacks.call(Callbacks.Event.ON_STOP, role);
         }
         return result;
+    }
+
+    ActionResult stopAtEndOfWal() {
+        boolean ran = tracker.postmaster().isPresent();
+        Role role = lifecycle.role();
+        stopper.kill();
+        if (ran) {
+            callbacks.call(Callbacks.Event.ON_STOP, role);
+        }
+        Path data = installation.get().dataPath();
+        try {
+            if (Thread.currentThread().isInterrupted() || tracker.postmaster().isPresent()) {
+                throw new IOException("PostgreSQL is still running");
+            }
+            WalTail wal =
+                    UncleanPrimary.read(data)
+                            .orElseThrow(
+                                    () ->
+                                            new IOException(
+                                                    "pg_control is not that of a crashed primary"))
+                            .wal(data);
+            wal.sync();
+            return new ActionResult.EndOfWal(wal.end());
+        } catch (IOException | IllegalArgumentException e) {
+            return new ActionResult.Failed("could not find the end of the WAL: " + ErrorText.of(e));
+        }
     }
 
     ActionResult restart(Duration timeout, Cancellation cancellation) {

@@ -89,7 +89,7 @@ record StateTracker(
                         ? new WalReceiverTimes(seen.walWrittenAt(), tracker.receiverExitedAt())
                         : WalReceiverTimes.UNKNOWN,
                 hostDefects.current(installation.get().effective().local()),
-                Optional.empty());
+                seen.recovery());
     }
 
     /** Starts the checks of whether commits and logical consumers wait for the listed standbys. */

@@ -143,6 +143,13 @@ public final class Stopper {
         return ended();
     }
 
+    /** Kills a crashed server. It has no clients, so the before_stop script does not run. */
+    public void kill() {
+        lifecycle.report(ServerLifecycle.Event.STOP_BEGUN);
+        killer.killWithOrphans();
+        ended();
+    }
+
     /** Runs pg_controldata now, while clients can still write, and not after the shutdown. */
     private Consumer<ActionProgress> updatingControlData() {
         Optional<ControlData> before =

@@ -2,6 +2,7 @@ package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.RecoveryFacts;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.server.DataDirectory;
 import java.time.Instant;
@@ -22,7 +23,8 @@ public record Observation(
         Optional<PostgresStatus> status,
         Optional<ControlData> control,
         Optional<Upstream> upstream,
-        Optional<Instant> walWrittenAt) {
+        Optional<Instant> walWrittenAt,
+        Optional<RecoveryFacts> recovery) {
     public enum Server {
         STOPPED,
         /** It runs, but has not been taken over, so the HA loop must leave it alone. */

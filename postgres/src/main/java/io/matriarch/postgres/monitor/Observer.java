@@ -46,6 +46,7 @@ public final class Observer {
     private final RecoveryParameters recovery;
     private final OutsideServer outside;
     private final WalTracker wal;
+    private final RecoveryReader recoveryReader;
 
     public Observer(
             Supplier<Installation> installation,
@@ -67,6 +68,7 @@ public final class Observer {
         this.recovery = new RecoveryParameters(installation, dcs, memberFiles);
         this.outside = outside;
         this.wal = wal;
+        this.recoveryReader = new RecoveryReader(installation);
     }
 
     /**
@@ -89,7 +91,7 @@ public final class Observer {
         if (outside.runs()) {
             return withoutStatus(look, Observation.Server.UNMANAGED);
         }
-        if (!acceptsConnections()) {
+        if (!acceptsConnections() || tracker.crashRestart().isUnderWay(postmaster.get())) {
             return withoutStatus(look, Observation.Server.CLOSED);
         }
         try {
@@ -103,7 +105,9 @@ public final class Observer {
                     Optional.of(status),
                     Optional.empty(),
                     recovery.upstreamOf(answer.connInfo()),
-                    status.wal().filter(any -> status.inRecovery()).flatMap(wal::writtenAt));
+                    status.wal().filter(any -> status.inRecovery()).flatMap(wal::writtenAt),
+                    recoveryReader.read(
+                            look.kind(), Observation.Server.OPEN, Optional.of(status), false));
         } catch (SQLException e) {
             boolean expected =
                     SqlErrors.isDisconnect(e) && lifecycle.state().isStopOrRestart()
@@ -124,6 +128,11 @@ public final class Observer {
                 stopped
                         && look.kind() == LocalState.DataDirectory.PRESENT
                         && lifecycle.state() != MemberState.CREATING_REPLICA;
+        boolean restarting =
+                server == Observation.Server.CLOSED
+                        && tracker.lastSeen()
+                                .filter(tracker.crashRestart()::isUnderWay)
+                                .isPresent();
         boolean hasUpstream =
                 server.isAlive() || stopped && installation.get().directory().standbyConfigured();
         return new Observation(
@@ -136,7 +145,10 @@ public final class Observer {
                 hasUpstream
                         ? files.configuredConnInfo().flatMap(recovery::upstreamOf)
                         : Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                lifecycle.state() == MemberState.CREATING_REPLICA
+                        ? Optional.empty()
+                        : recoveryReader.read(look.kind(), server, Optional.empty(), restarting));
     }
 
     /** After an interrupted rewind only another rewind helps, as for a former primary. */

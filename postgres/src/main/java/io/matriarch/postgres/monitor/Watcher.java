@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * Sees that the postmaster has ended, and that the server opens. It is no child of ours, and the
  * JDK's own wait for such a process looks once a second or later. So its line in /proc is held open
  * and read every 20 ms, until the server was open for a while: from then on its end is told, and
- * hardly looked for. It also remembers the postmaster's children, to find them when it is gone.
+ * hardly looked for. The checkpointer is watched in the same way, because it exits when a backend
+ * crashes. This class also remembers the postmaster's children, to find them when it is gone.
  */
 public final class Watcher {
     private static final Logger log = LoggerFactory.getLogger(Watcher.class);
@@ -47,10 +48,13 @@ public final class Watcher {
     private final ScheduledExecutorService timer;
     private Optional<ServerProcess> watched = Optional.empty();
     private Optional<OpenStat> line = Optional.empty();
+    private Optional<ServerProcess> checkpointer = Optional.empty();
+    private final Set<ServerProcess> awaited = new HashSet<>();
     private Future<?> next;
     private boolean wasReady;
     private long readySince;
     private boolean told;
+    private boolean restarting;
     private int round;
 
     /**
@@ -103,6 +107,7 @@ public final class Watcher {
             watched = tracker.postmaster();
             watched.ifPresent(this::hold);
             wasReady = false;
+            restarting = false;
         } else if (told || round == 0) {
             rememberChildren(watched.get());
         }
@@ -113,12 +118,44 @@ public final class Watcher {
                             .isPresent();
             if (wasReady) {
                 readySince = System.nanoTime();
+                checkpointer = tracker.crashRestart().checkpointer(watched.get());
                 changed.accept("PostgreSQL accepts connections");
             }
         }
-        if (wasReady && !told && System.nanoTime() - readySince >= SETTLED.toNanos()) {
-            told = exits.await(watched.get(), () -> timer.execute(this::lookNow));
+        if (watched.isPresent() && wasReady) {
+            checkForCrash(watched.get());
         }
+    }
+
+    /** Reports a crash of a backend and the end of its recovery. An idle server is not polled. */
+    private void checkForCrash(ServerProcess server) {
+        if (checkpointer.isEmpty() && round == 0 || told) {
+            checkpointer = tracker.crashRestart().checkpointer(server);
+        }
+        if (restarting != tracker.crashRestart().isUnderWay(server)) {
+            restarting = !restarting;
+            readySince = System.nanoTime();
+            changed.accept(
+                    restarting
+                            ? "a PostgreSQL process has crashed"
+                            : "PostgreSQL accepts connections");
+        }
+        checkpointer = checkpointer.filter(ServerProcess::alive);
+        told =
+                !restarting
+                        && System.nanoTime() - readySince >= SETTLED.toNanos()
+                        && awaitExit(server)
+                        && checkpointer.map(this::awaitExit).orElse(true);
+    }
+
+    private boolean awaitExit(ServerProcess process) {
+        Runnable exited =
+                () -> {
+                    awaited.remove(process);
+                    lookNow();
+                };
+        return awaited.contains(process)
+                || exits.await(process, () -> timer.execute(exited)) && awaited.add(process);
     }
 
     private void lookNow() {

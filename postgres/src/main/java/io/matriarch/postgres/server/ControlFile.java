@@ -78,17 +78,25 @@ public final class ControlFile {
     }
 
     private static Optional<ByteBuffer> firstBytes(Path dataDirectory) {
-        ByteBuffer buffer = ByteBuffer.allocate(HEAD).order(ByteOrder.nativeOrder());
-        try (FileChannel file =
-                FileChannel.open(
-                        dataDirectory.resolve("global/pg_control"), StandardOpenOption.READ)) {
-            while (buffer.hasRemaining() && file.read(buffer) >= 0) {
-                // read on until the head is complete
-            }
+        try {
+            return Optional.of(read(dataDirectory, HEAD));
         } catch (IOException e) {
             return Optional.empty(); // absent, or on its way to be removed: nothing to say
         }
-        return buffer.hasRemaining() ? Optional.empty() : Optional.of(buffer);
+    }
+
+    static ByteBuffer read(Path dataDirectory, int length) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
+        try (FileChannel file =
+                FileChannel.open(
+                        dataDirectory.resolve("global/pg_control"), StandardOpenOption.READ)) {
+            while (buffer.hasRemaining()) {
+                if (file.read(buffer) < 0) {
+                    throw new IOException("pg_control is too short");
+                }
+            }
+        }
+        return buffer;
     }
 
     private static Optional<Head> headOf(Map<String, String> values) {
@@ -113,7 +121,7 @@ public final class ControlFile {
                                                                 data.timeline())));
     }
 
-    private static Optional<Head> parse(ByteBuffer buffer) {
+    static Optional<Head> parse(ByteBuffer buffer) {
         int format = buffer.getInt(8);
         int state = buffer.getInt(16);
         boolean known =

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class PostmasterTracker {
     private final CurrentInstallation installation;
     private final ServerProcesses processes;
+    private final CrashRestart crashRestart;
     private final AtomicReference<Optional<ServerProcess>> postmaster =
             new AtomicReference<>(Optional.empty());
     private volatile Set<ServerProcess> knownChildren = Set.of();
@@ -24,6 +25,7 @@ public final class PostmasterTracker {
     public PostmasterTracker(CurrentInstallation installation) {
         this.installation = installation;
         this.processes = new ServerProcesses(() -> installation.get().config());
+        this.crashRestart = new CrashRestart(installation);
     }
 
     /** The running postmaster. A zombie does not run. */
@@ -49,6 +51,10 @@ public final class PostmasterTracker {
     /** The same, as far as it is known without reading the data directory. */
     public Optional<ServerProcess> lastSeen() {
         return postmaster.get().filter(ServerProcess::alive);
+    }
+
+    public CrashRestart crashRestart() {
+        return crashRestart;
     }
 
     public ServerProcesses processes() {

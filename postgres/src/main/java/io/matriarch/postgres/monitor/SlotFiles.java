@@ -1,0 +1,64 @@
+package io.matriarch.postgres.monitor;
+
+import io.matriarch.postgres.server.DataDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** The names of the persistent replication slots in pg_replslot that are not invalidated. */
+record SlotFiles(Set<String> physical, Set<String> logical) {
+    // Offsets in ReplicationSlotOnDisk
+    private static final int DATABASE = 80;
+    private static final int PERSISTENCY = 84;
+    private static final int RESTART_LSN = 96;
+    private static final int INVALIDATED = 104;
+    private static final int LENGTH = 112;
+
+    /** This version stores why a slot was invalidated. Earlier ones store at which position. */
+    private static final int WITH_CAUSE = 16;
+
+    static SlotFiles read(Path dataDirectory, int major) throws IOException {
+        SlotFiles slots = new SlotFiles(new HashSet<>(), new HashSet<>());
+        try {
+            for (Path slot : new DataDirectory(dataDirectory.resolve("pg_replslot")).entries()) {
+                String name = slot.getFileName().toString();
+                if (!name.endsWith(".tmp") && Files.isDirectory(slot)) {
+                    state(slot)
+                            .filter(it -> it.getInt(PERSISTENCY) == 0 && !isInvalidated(it, major))
+                            .map(it -> it.getInt(DATABASE) == 0 ? slots.physical : slots.logical)
+                            .ifPresent(names -> names.add(name));
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        return slots;
+    }
+
+    private static boolean isInvalidated(ByteBuffer state, int major) {
+        return major >= WITH_CAUSE
+                ? state.getInt(INVALIDATED) != 0
+                : state.getLong(RESTART_LSN) == 0 && state.getLong(INVALIDATED) != 0;
+    }
+
+    /** Empty if the slot has just been dropped. */
+    private static Optional<ByteBuffer> state(Path slot) throws IOException {
+        try (InputStream in = Files.newInputStream(slot.resolve("state"))) {
+            byte[] bytes = in.readNBytes(LENGTH);
+            if (bytes.length < LENGTH) {
+                throw new IOException("file \"" + slot.resolve("state") + "\" is too short");
+            }
+            return Optional.of(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+}
