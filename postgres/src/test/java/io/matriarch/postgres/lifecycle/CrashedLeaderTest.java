@@ -170,7 +170,8 @@ class CrashedLeaderTest {
                                 Optional::isPresent)
                         .orElseThrow();
         postmaster.kill();
-        eventually().until(() -> facts().crashed());
+        eventually().until(() -> !postmaster.alive());
+        assertThat(facts().crashed()).isTrue();
 
         stopAtEnd();
 
