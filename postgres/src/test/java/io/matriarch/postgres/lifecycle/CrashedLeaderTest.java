@@ -22,7 +22,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,6 +152,28 @@ class CrashedLeaderTest {
         assertThat(children).allMatch(pid -> ServerProcess.of(pid).isEmpty());
         assertThat(node.observe().state()).isEqualTo(MemberState.STOPPED);
         node.mustRun(new PostgresAction.StartPrimary(Standbys.LIMIT));
+    }
+
+    @Test
+    void aFencedLeaderHasCrashedUntilItHasReplayedItsWal() throws Exception {
+        Lsn end = write(5 * MB);
+        Standbys.stop(node, StopMode.KILL);
+        // Recovery blocks when it looks for a history file.
+        node.recoveryConf = Map.of("restore_command", "test -e ../hang && sleep 600");
+        node.reopen();
+        Files.createFile(node.home.resolve("hang"));
+        assertThat(node.run(new PostgresAction.StartStandby(Optional.empty(), Duration.ZERO, "")))
+                .isInstanceOf(ActionResult.StillStarting.class);
+
+        eventually().until(() -> facts().crashed());
+        assertThat(node.observe().postmasterAlive()).isTrue();
+        assertThat(stopAtEnd().end()).isGreaterThanOrEqualTo(end);
+
+        Files.delete(node.home.resolve("hang"));
+        Standbys.start(node, Optional.empty());
+        assertThat(facts().crashed()).isFalse();
+        Standbys.stop(node, StopMode.KILL);
+        assertThat(facts().crashed()).isFalse();
     }
 
     @Test
