@@ -95,7 +95,7 @@ record Actions(
         } else if (action instanceof PostgresAction.Follow it) {
             return follower.follow(it.upstream(), cancellation);
         } else if (action instanceof PostgresAction.CheckDivergence it) {
-            return divergence.check(it.leader());
+            return divergence.check(it.leader(), () -> server.stopStandby(cancellation));
         } else if (action instanceof PostgresAction.Rewind it) {
             return rewinder.rewind(it.leader(), cancellation);
         } else if (action instanceof PostgresAction.StopAtEndOfWal) {

@@ -4,12 +4,14 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.archive.ReadyWal;
 import io.matriarch.postgres.bootstrap.Adoption;
 import io.matriarch.postgres.clone.ReplicaCreator;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.replication.Follower;
+import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
@@ -25,7 +27,8 @@ record CloneActions(
         Adoption adoption,
         ReplicaCreator creator,
         Stopper stopper,
-        Follower follower) {
+        Follower follower,
+        ReadyWal readyWal) {
 
     ActionResult fromMember(PostgresAction.Clone clone, Cancellation cancellation) {
         ActionResult created =
@@ -49,6 +52,14 @@ record CloneActions(
                 stopper.stop(StopMode.IMMEDIATE, false, Optional.empty(), p -> {}, cancellation);
         if (!stopped.succeeded()) {
             return stopped;
+        }
+        // Only a former primary has segments that no other member archives.
+        DataDirectory directory = installation.get().directory();
+        if (directory.major() > 0 && !directory.recoveryConfigured() && !directory.restoredCopy()) {
+            readyWal.archive(cancellation);
+        }
+        if (cancellation.cancelled()) {
+            return new ActionResult.Cancelled();
         }
         ActionResult created = creator.create(it.source(), it.fromLeader(), cancellation);
         return start(created, Optional.of(it.follow()), cancellation);

@@ -407,7 +407,8 @@ final class PostgresWiring {
                                 adoption,
                                 creator,
                                 stopper,
-                                follower),
+                                follower,
+                                readyWal),
                         new StartStopActions(
                                 installation,
                                 tracker,

@@ -75,6 +75,14 @@ record StartStopActions(
         return result;
     }
 
+    /** The HA loop starts it again. */
+    void stopStandby(Cancellation cancellation) {
+        stop(
+                new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stopping"),
+                step -> {},
+                cancellation);
+    }
+
     ActionResult stopAtEndOfWal() {
         boolean ran = tracker.postmaster().isPresent();
         Role role = lifecycle.role();

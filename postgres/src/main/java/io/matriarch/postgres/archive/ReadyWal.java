@@ -4,11 +4,14 @@ import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.UncleanPrimary;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,9 +51,8 @@ public final class ReadyWal {
     }
 
     private void archive(WalArchive archive, Cancellation cancellation) {
-        Path status = installation.get().dataPath().resolve("pg_wal/archive_status");
         try {
-            List<String> segments = ready(status);
+            List<String> segments = readyAfterCrash();
             if (segments.isEmpty()
                     || !List.of("on", "always").contains(settings.get("archive_mode").orElse(""))) {
                 return;
@@ -65,6 +67,31 @@ public final class ReadyWal {
         } catch (IOException e) {
             log.error("could not archive the remaining WAL files: {}", ErrorText.of(e));
         }
+    }
+
+    /**
+     * The segments to archive. A primary can crash between completing a segment and creating its
+     * {@code .ready} file, so this creates the missing ones.
+     */
+    List<String> readyAfterCrash() throws IOException {
+        Path data = installation.get().dataPath();
+        try {
+            Optional<UncleanPrimary> crashed = UncleanPrimary.read(data);
+            if (crashed.isPresent() && !settings.get("archive_mode").orElse("off").equals("off")) {
+                for (Path segment : crashed.get().wal(data).completeSegments()) {
+                    Path ready = WalDirectory.status(segment, "ready");
+                    if (Files.notExists(ready)
+                            && Files.notExists(WalDirectory.status(segment, "done"))) {
+                        installation.get().files().write(ready, "");
+                    }
+                }
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            log.warn(
+                    "could not check for WAL segments without an archive status: {}",
+                    ErrorText.of(e));
+        }
+        return ready(WalDirectory.path(data).resolve("archive_status"));
     }
 
     static List<String> ready(Path status) throws IOException {

@@ -4,10 +4,8 @@ import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +38,7 @@ final class ShortTimelines {
                             directory.segmentName(
                                     new WalDirectory.Timeline(line.timeline(), List.of()), end));
             if (begin / size == end / size && !Files.exists(file) && Files.exists(source)) {
-                Path temporary = wal.resolve("pgsql_tmp_matriarch_segment.tmp");
-                Files.copy(source, temporary, StandardCopyOption.REPLACE_EXISTING);
-                try (RandomAccessFile copy = new RandomAccessFile(temporary.toFile(), "rw")) {
-                    copy.seek(end % size);
-                    writeZeros(copy, size - end % size);
-                }
+                Path temporary = WalDirectory.copyUpTo(source, end % size);
                 // The segment is incomplete, so it must not be archived under this name.
                 installation.files().writeDurably(WalDirectory.status(file, "done"), "");
                 installation.files().moveDurably(temporary, file);
@@ -53,14 +46,6 @@ final class ShortTimelines {
                         "recreated WAL segment {} for standbys on earlier timelines",
                         file.getFileName());
             }
-        }
-    }
-
-    /** A sparse file would not do, because PostgreSQL recycles it as preallocated space. */
-    private static void writeZeros(RandomAccessFile file, long count) throws IOException {
-        byte[] zeros = new byte[1 << 16];
-        for (long left = count; left > 0; left -= zeros.length) {
-            file.write(zeros, 0, (int) Math.min(left, zeros.length));
         }
     }
 }

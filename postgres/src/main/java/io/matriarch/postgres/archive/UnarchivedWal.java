@@ -77,7 +77,7 @@ public final class UnarchivedWal {
             return;
         }
         try {
-            List<String> segments = ReadyWal.ready(wal().resolve(STATUS));
+            List<String> segments = new ReadyWal(installation, settings).readyAfterCrash();
             if (segments.isEmpty() || !settings.get("archive_mode").orElse("").equals("on")) {
                 return;
             }

@@ -1,9 +1,12 @@
 package io.matriarch.postgres.rewind;
 
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ServerFiles;
+import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.postgres.wal.WalReader;
 import java.io.IOException;
@@ -22,7 +25,7 @@ import java.util.regex.Pattern;
 
 /**
  * The WAL of a stopped standby or a crashed primary: pg_control does not say where it ends. It is
- * only read, because a recovery as primary would add records that no other server has.
+ * not recovered, because a recovery as primary would add records that no other server has.
  */
 final class CrashedWal {
     private static final Pattern NOTHING =
@@ -98,7 +101,7 @@ final class CrashedWal {
         throw new IOException("pg_waldump: " + result.lastLine());
     }
 
-    /** The start of the missing segment in which the record at this position continues, if any. */
+    /** The start of the later segment in which an incomplete record at this position breaks off. */
     Optional<Lsn> continuation(int timeline, Lsn record) throws IOException {
         if (!hasSegment(timeline, record)) {
             return Optional.empty();
@@ -107,9 +110,30 @@ final class CrashedWal {
         try (WalReader reader =
                 wal.reader(WalDirectory.timeline(installation.get().dataPath(), timeline))) {
             return reader.scan(record, 0)
-                    .map(WalReader.End::partial)
-                    .filter(end -> end.after(record) && end.bytes() % wal.segmentSize() == 0);
+                    .map(end -> end.partial().bytes() / wal.segmentSize() * wal.segmentSize())
+                    .map(Lsn::new)
+                    .filter(start -> start.after(record));
         }
+    }
+
+    /**
+     * Makes recovery skip an incomplete record at a switchpoint. As a promotion does, this begins
+     * the next timeline with a copy of the segment up to the switchpoint. The old timeline is
+     * unchanged.
+     *
+     * @param history the history file of the next timeline
+     */
+    void beginTimeline(int next, String history, HistoryLine fork) throws IOException {
+        Path data = installation.get().dataPath();
+        ServerFiles files = installation.get().files();
+        TimelinePlaceholders.installHistory(files, data, fork.timeline(), next, history);
+        long size = segmentSize();
+        long at = fork.switchedAt().bytes();
+        Path wal = WalDirectory.path(data);
+        files.moveDurably(
+                WalDirectory.copyUpTo(
+                        wal.resolve(name(fork.timeline(), at / size, size)), at % size),
+                wal.resolve(name(next, at / size, size)));
     }
 
     /** The end of a crashed primary's WAL, if that is before the position. */

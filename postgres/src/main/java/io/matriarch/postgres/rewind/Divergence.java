@@ -63,7 +63,13 @@ public final class Divergence {
      */
     record Position(int timeline, Lsn lsn, boolean recovery) {}
 
-    public ActionResult check(Member leader) {
+    /**
+     * With {@code crash_handover}, this also makes recovery skip a torn record at the leader's
+     * switchpoint.
+     *
+     * @param stop stops a standby that waits for the rest of such a record
+     */
+    public ActionResult check(Member leader, Runnable stop) {
         if (leader.role().filter(role -> role == Role.PRIMARY).isEmpty()
                 || leader.connUrl().isEmpty()) {
             return new ActionResult.NotYet(
@@ -83,9 +89,13 @@ public final class Divergence {
                 return new ActionResult.NotYet(leader.name() + " is still in recovery");
             }
             LeaderProbe.Timelines there = probe.timelines(local.get().timeline());
+            boolean foreign =
+                    leftHistory(local.get(), there) || hasForeignHistoryFile(local.get(), there);
+            if (!foreign && installation.get().effective().settings().crashHandover()) {
+                skipTornRecord(local.get(), there, probe, stop);
+            }
             boolean diverged =
-                    leftHistory(local.get(), there)
-                            || hasForeignHistoryFile(local.get(), there)
+                    foreign
                             || (running.isEmpty() && hasWalPastFork(local.get(), there))
                             || (waitsForTornRecord(local.get(), there) && canBeRewound());
             if (diverged) {
@@ -105,6 +115,43 @@ public final class Divergence {
                     leader.name());
             return new ActionResult.Divergence(false);
         }
+    }
+
+    /**
+     * Recovery would request the rest of the record from a segment that is not in the leader's
+     * history. No server has replayed that record, so it needs no rewind.
+     */
+    private void skipTornRecord(
+            Position local, LeaderProbe.Timelines there, LeaderProbe probe, Runnable stop)
+            throws IOException, SQLException {
+        Optional<HistoryLine> first = unprotectedForks(local, there).stream().findFirst();
+        if (first.isEmpty()
+                || crashedWal
+                        .continuation(first.get().timeline(), first.get().switchedAt())
+                        .isEmpty()) {
+            return;
+        }
+        HistoryLine fork = first.get();
+        int next = successor(fork, there);
+        String history = probe.historyText(next);
+        if (tracker.postmaster().isPresent()) {
+            stop.run();
+        }
+        // The standby may have received the segment before it stopped.
+        if (tracker.postmaster().isEmpty() && !crashedWal.hasSegment(next, fork.switchedAt())) {
+            crashedWal.beginTimeline(next, history, fork);
+            log.info(
+                    "skipped the incomplete WAL record at {}, where timeline {} begins",
+                    fork.switchedAt(),
+                    next);
+        }
+    }
+
+    private static int successor(HistoryLine fork, LeaderProbe.Timelines there) {
+        int next = there.history().indexOf(fork) + 1;
+        return next < there.history().size()
+                ? there.history().get(next).timeline()
+                : there.timeline();
     }
 
     /** Whether a running standby that has replayed this far cannot follow these timelines. */
@@ -235,13 +282,10 @@ public final class Divergence {
         if (!local.recovery()) {
             return List.of(); // The shutdown checkpoint is the last record.
         }
-        List<HistoryLine> history = there.history();
         List<HistoryLine> forks = new ArrayList<>();
-        for (int i = 0; i < history.size(); i++) {
-            HistoryLine fork = history.get(i);
-            int next = i + 1 < history.size() ? history.get(i + 1).timeline() : there.timeline();
+        for (HistoryLine fork : there.history()) {
             if (fork.timeline() >= local.timeline()
-                    && !crashedWal.hasSegment(next, fork.switchedAt())) {
+                    && !crashedWal.hasSegment(successor(fork, there), fork.switchedAt())) {
                 forks.add(fork);
             }
         }

@@ -137,17 +137,32 @@ public final class LeaderProbe {
         if (timeline < known || timeline <= 1) {
             return List.of();
         }
-        try (ResultSet row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
-            if (!row.next()) {
-                throw new SQLException("TIMELINE_HISTORY returned no rows");
-            }
-            return HistoryFile.parse(row.getString("content"));
+        try {
+            return HistoryFile.parse(historyText(statement, timeline));
         } catch (SQLException e) {
             if (timeline > known) {
                 throw e;
             }
             // A server after pg_resetwal has no such file. The numbers are all there is then.
             return List.of();
+        }
+    }
+
+    /** The leader's history file of a timeline. */
+    String historyText(int timeline) throws SQLException {
+        try (Connection connection =
+                        Sql.replication(Addresses.remote(config, connUrl, config.replication()));
+                Statement statement = connection.createStatement()) {
+            return historyText(statement, timeline);
+        }
+    }
+
+    private static String historyText(Statement statement, int timeline) throws SQLException {
+        try (ResultSet row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
+            if (!row.next()) {
+                throw new SQLException("TIMELINE_HISTORY returned no rows");
+            }
+            return row.getString("content");
         }
     }
 }

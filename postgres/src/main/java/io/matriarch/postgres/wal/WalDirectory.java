@@ -4,12 +4,14 @@ import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -98,6 +100,22 @@ public final class WalDirectory {
         return header(segment)
                 .filter(page -> page.getLong(WalReader.PAGE_ADDRESS) == position)
                 .isPresent();
+    }
+
+    /** Makes a temporary copy of a segment in its directory, with zeros from the offset on. */
+    public static Path copyUpTo(Path segment, long offset) throws IOException {
+        Path temporary = segment.resolveSibling("pgsql_tmp_matriarch_segment.tmp");
+        Files.copy(segment, temporary, StandardCopyOption.REPLACE_EXISTING);
+        // A sparse file would not do, because PostgreSQL recycles it as preallocated space.
+        byte[] zeros = new byte[1 << 16];
+        try (RandomAccessFile copy = new RandomAccessFile(temporary.toFile(), "rw")) {
+            long from = Math.max(offset, WalReader.LONG_PAGE_HEADER);
+            copy.seek(from);
+            for (long left = copy.length() - from; left > 0; left -= zeros.length) {
+                copy.write(zeros, 0, (int) Math.min(left, zeros.length));
+            }
+        }
+        return temporary;
     }
 
     /** The archive status file of a WAL file; the suffix is {@code ready} or {@code done}. */

@@ -6,7 +6,9 @@ import io.matriarch.engine.model.WalPosition;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * The last segments of a primary's WAL. It reads only those, however much WAL follows the
@@ -72,6 +74,11 @@ public final class WalTail {
     /** At most one segment before the end. */
     public Lsn approximateEnd() {
         return new Lsn(last * size).max(checkpoint);
+    }
+
+    /** The files from the checkpoint on that PostgreSQL has completed. No server may be running. */
+    public List<Path> completeSegments() throws IOException {
+        return LongStream.range(first, end().end().bytes() / size).mapToObj(this::file).toList();
     }
 
     /** Flushes the segments that PostgreSQL may not have flushed, and their directory. */
