@@ -101,18 +101,24 @@ final class CrashedWal {
         throw new IOException("pg_waldump: " + result.lastLine());
     }
 
-    /** The start of the later segment in which an incomplete record at this position breaks off. */
+    /** The start of the missing segment in which the record at this position continues, if any. */
     Optional<Lsn> continuation(int timeline, Lsn record) throws IOException {
+        long size = segmentSize();
+        return tornInLaterSegment(timeline, record).filter(end -> end.bytes() % size == 0);
+    }
+
+    /** Where an incomplete record at this position breaks off, if that is in a later segment. */
+    Optional<Lsn> tornInLaterSegment(int timeline, Lsn record) throws IOException {
         if (!hasSegment(timeline, record)) {
             return Optional.empty();
         }
         WalDirectory wal = WalDirectory.read(installation.get().dataPath());
+        long size = wal.segmentSize();
         try (WalReader reader =
                 wal.reader(WalDirectory.timeline(installation.get().dataPath(), timeline))) {
             return reader.scan(record, 0)
-                    .map(end -> end.partial().bytes() / wal.segmentSize() * wal.segmentSize())
-                    .map(Lsn::new)
-                    .filter(start -> start.after(record));
+                    .map(WalReader.End::partial)
+                    .filter(end -> end.bytes() / size > record.bytes() / size);
         }
     }
 

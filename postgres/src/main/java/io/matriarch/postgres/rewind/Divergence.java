@@ -127,7 +127,7 @@ public final class Divergence {
         Optional<HistoryLine> first = unprotectedForks(local, there).stream().findFirst();
         if (first.isEmpty()
                 || crashedWal
-                        .continuation(first.get().timeline(), first.get().switchedAt())
+                        .tornInLaterSegment(first.get().timeline(), first.get().switchedAt())
                         .isEmpty()) {
             return;
         }

@@ -165,7 +165,8 @@ class CrashedLeaderTest {
         assertThat(node.run(new PostgresAction.StartStandby(Optional.empty(), Duration.ZERO, "")))
                 .isInstanceOf(ActionResult.StillStarting.class);
 
-        eventually().until(() -> facts().crashed());
+        eventually()
+                .until(() -> node.observe().recovery().filter(RecoveryFacts::crashed).isPresent());
         assertThat(node.observe().postmasterAlive()).isTrue();
         assertThat(stopAtEnd().end()).isGreaterThanOrEqualTo(end);
 

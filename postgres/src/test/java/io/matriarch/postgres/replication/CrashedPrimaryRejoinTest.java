@@ -30,9 +30,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A crashed primary follows a successor that was promoted at the end of its WAL. */
 @Tag("real")
 @Tag("long")
-class CrashHandoverTest {
+class CrashedPrimaryRejoinTest {
     private static final int SEGMENT = 1 << 20;
     private static final int PAGE = 8192;
+
+    /** Where the last record breaks off: in its first segment, or in or before a later one. */
+    enum Tear {
+        NONE,
+        PAGE,
+        LATER_PAGE,
+        LATER_SEGMENT
+    }
 
     @TempDir Path base;
     private ArchiveLab lab;
@@ -44,19 +52,19 @@ class CrashHandoverTest {
     }
 
     /**
-     * @param torn the size of the incomplete record after the end, in kB
      * @param early the former primary starts before the successor is promoted
      */
     @ParameterizedTest
     @CsvSource({
-        "0, false, false",
-        "40, true, true",
-        "2500, false, false",
-        "2500, false, true",
-        "2500, true, false",
-        "2500, true, true"
+        "NONE, false, false",
+        "PAGE, true, true",
+        "LATER_PAGE, false, true",
+        "LATER_SEGMENT, false, false",
+        "LATER_SEGMENT, false, true",
+        "LATER_SEGMENT, true, false",
+        "LATER_SEGMENT, true, true"
     })
-    void itStreamsWithoutARewindAndTheArchiveHasNoGap(int torn, boolean early, boolean restores)
+    void itStreamsWithoutARewindAndTheArchiveHasNoGap(Tear tear, boolean early, boolean restores)
             throws Exception {
         start(restores);
         Node successor = lab.standby("successor", former);
@@ -65,7 +73,7 @@ class CrashHandoverTest {
         Path unmarked = wal(ArchiveLab.commit(former, "unmarked", successor));
         Standbys.stop(successor, StopMode.FAST);
         former.sql("INSERT INTO t VALUES ('last')");
-        crash(torn * 1024);
+        crash(tear);
         Files.delete(WalDirectory.status(unmarked, "ready"));
         Lsn end =
                 ((ActionResult.EndOfWal) former.run(new PostgresAction.StopAtEndOfWal()))
@@ -87,6 +95,7 @@ class CrashHandoverTest {
                 .isEqualTo(new ActionResult.Divergence(false));
         Standbys.start(former, Optional.of(successor));
 
+        eventually().until(() -> Standbys.status(former).timeline() == 2);
         successor.sql("INSERT INTO t VALUES ('new')");
         String rows = "unarchived,unmarked,last,new";
         eventually()
@@ -107,7 +116,7 @@ class CrashHandoverTest {
         Node successor = lab.standby("successor", former);
         lab.refuse("^00000001");
         String segment = ArchiveLab.commit(former, "unarchived", successor);
-        crash(0);
+        crash(Tear.NONE);
         successor.mustRun(new PostgresAction.Promote(0));
         lab.acceptAll();
 
@@ -132,13 +141,15 @@ class CrashHandoverTest {
         new Cluster(former).apply(former, Map.of("crash_handover", true));
     }
 
-    /** Kills the primary as if it had not written the last pages of a record of this size. */
-    private void crash(int torn) throws Exception {
+    /** Kills the primary as if it had not written the rest of a record. */
+    private void crash(Tear tear) throws Exception {
         String emit = "SELECT pg_logical_emit_message(true, '', repeat('x', %d))";
-        long end = torn > 0 ? Lsn.parse(former.sql(emit.formatted(torn))).bytes() : 0;
+        int size = tear == Tear.PAGE ? 5 * PAGE : 5 * SEGMENT / 2;
+        long end = tear == Tear.NONE ? 0 : Lsn.parse(former.sql(emit.formatted(size))).bytes();
         Standbys.stop(former, StopMode.KILL);
-        if (torn > 0) {
-            zeroFrom(wal(WalDirectory.segmentName(1, end, SEGMENT)), (end / PAGE - 1) * PAGE);
+        if (tear != Tear.NONE) {
+            long from = tear == Tear.LATER_SEGMENT ? end - end % SEGMENT : end - end % PAGE - PAGE;
+            zeroFrom(wal(WalDirectory.segmentName(1, end, SEGMENT)), from);
         }
     }
 
