@@ -153,9 +153,9 @@ public final class WalReader implements Closeable {
                 body.flip());
     }
 
-    /** Skips the rest of a record that began before this segment. Empty if the WAL ends in it. */
-    public Optional<Lsn> firstRecord(Lsn segmentStart) throws IOException {
-        position = segmentStart.bytes();
+    /** Skips the rest of a record that began before this page. Empty if the WAL ends in it. */
+    public Optional<Lsn> firstRecord(Lsn pageStart) throws IOException {
+        position = pageStart.bytes();
         if (!load(position)) {
             return Optional.empty();
         }

@@ -34,7 +34,7 @@ public final class WalTail {
         this.checkpoint = checkpoint;
         this.size = directory.segmentSize();
         this.first = checkpoint.bytes() / size;
-        this.last = lastWritten();
+        this.last = lastSegment();
     }
 
     /** Finds the last segment with a binary search in the page headers. */
@@ -43,19 +43,28 @@ public final class WalTail {
         return new WalTail(dataDirectory, timeline, checkpoint);
     }
 
-    private long lastWritten() throws IOException {
+    private long lastSegment() throws IOException {
         if (!isWritten(first)) {
             throw new IOException(
                     "WAL segment \"%s\" with the last checkpoint is missing or invalid"
                             .formatted(file(first).getFileName()));
         }
-        long written = first;
+        return lastWritten(first, this::isWritten);
+    }
+
+    private interface Written {
+        boolean test(long number) throws IOException;
+    }
+
+    /** Binary search for the last segment or page of a series that has been written. */
+    private static long lastWritten(long from, Written isWritten) throws IOException {
+        long written = from;
         long step = 1;
-        for (; isWritten(written + step); step *= 2) {
+        for (; isWritten.test(written + step); step *= 2) {
             written += step;
         }
         for (step /= 2; step > 0; step /= 2) {
-            if (isWritten(written + step)) {
+            if (isWritten.test(written + step)) {
                 written += step;
             }
         }
@@ -98,14 +107,21 @@ public final class WalTail {
     /**
      * The end of the last complete record, where crash recovery ends. No server may be running.
      *
-     * <p>The scan begins one segment before the last, which may be a leftover of an earlier crash.
-     * It begins earlier if a large record covers both.
+     * <p>The scan begins at the last page, or as far before it as it takes to find a complete
+     * record. After a power failure, valid pages can follow a damaged one. The result is then too
+     * late, so no standby reaches it. It is never too early.
      */
     public WalPosition end() throws IOException {
         Optional<Lsn> end = Optional.empty();
+        long pageSize = directory.pageSize();
         try (WalReader reader = directory.reader(timeline)) {
-            for (long back = 1; end.isEmpty() && last - back > first; back *= 2) {
-                Optional<Lsn> record = reader.firstRecord(new Lsn((last - back) * size));
+            long lastPage =
+                    lastWritten(
+                            Math.max(last * size, checkpoint.bytes()) / pageSize,
+                            page -> reader.hasPageBefore(new Lsn(page * pageSize + 1)));
+            long firstPage = checkpoint.bytes() / pageSize;
+            for (long back = 1; end.isEmpty() && lastPage - back > firstPage; back *= 2) {
+                Optional<Lsn> record = reader.firstRecord(new Lsn((lastPage - back) * pageSize));
                 end = record.isPresent() ? endAfter(reader, record.get()) : Optional.empty();
             }
             end = end.isPresent() ? end : endAfter(reader, checkpoint);
