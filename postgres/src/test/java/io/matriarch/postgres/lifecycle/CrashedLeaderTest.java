@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a crashed primary reports, and where its WAL ends. The segments have 1 MB. */
 @Tag("real")
+@Tag("long")
 class CrashedLeaderTest {
     private static final int MB = 1 << 20;
     private static final String CRASHED = "a PostgreSQL process has crashed";
