@@ -199,6 +199,9 @@ public final class Benchmark implements Callable<Integer> {
 
     /** The option without which a fault cannot be measured. */
     private Optional<String> missingOption(Fault fault) {
+        if (fault == Fault.BACKEND_KILLED || fault == Fault.DCS_OUTAGE) {
+            return Optional.of("the command \"generated\"");
+        }
         if (fault.ofStandby() && !synchronous) {
             return Optional.of("--synchronous");
         }
@@ -251,6 +254,7 @@ public final class Benchmark implements Callable<Integer> {
                     new Contestant(
                             product,
                             lab,
+                            new Workload(new WorkloadOptions(), lab, ending),
                             ending,
                             new Random(seed),
                             Duration.ofSeconds(LOOP_WAIT),

@@ -34,14 +34,19 @@ final class Contestant {
     /** A row sent sooner after a fault may still have been taken before it struck. */
     private static final Duration SETTLE = Duration.ofMillis(300);
 
+    /** Longer than a generated cluster's lease. {@link Fault#DCS_OUTAGE} has it in its title. */
+    private static final Duration DCS_OUTAGE = Duration.ofSeconds(12);
+
     private final Product product;
     private final Lab lab;
+    private final Workload workload;
     private final Health health;
     private final LeaseWatch lease;
     private final Ending ending;
     private final Random random;
     private final Duration loopWait;
     private final boolean synchronous;
+    private boolean leaderFromCrash;
 
     /**
      * @param loopWait the fault strikes at a random instant of so long a span: a daemon that looks
@@ -51,12 +56,14 @@ final class Contestant {
     Contestant(
             Product product,
             Lab lab,
+            Workload workload,
             Ending ending,
             Random random,
             Duration loopWait,
             boolean synchronous) {
         this.product = product;
         this.lab = lab;
+        this.workload = workload;
         this.health = new Health(lab);
         this.lease = new LeaseWatch(lab, MemberFile.LEADER_KEY);
         this.ending = ending;
@@ -73,15 +80,20 @@ final class Contestant {
         return lab;
     }
 
-    /** Starts the cluster and makes the table that clients write to. */
+    /** Starts the cluster and creates its tables. */
     void start() throws LabException, InterruptedException {
-        lab.start();
+        lab.startStoreOnly();
+        workload.configure();
+        for (LabMember member : lab.members()) {
+            lab.startDaemon(member);
+        }
         String leader = awaitHealthy("cluster startup", START);
         try (Connection connection = connect(leader)) {
             MemberWriter.makeTable(connection);
         } catch (SQLException e) {
             throw new LabException("could not create the test table: " + e.getMessage(), e);
         }
+        workload.load(leader);
     }
 
     /**
@@ -95,14 +107,25 @@ final class Contestant {
         String before =
                 awaitHealthy(
                         "waiting for a healthy cluster before \"" + fault.title() + "\"", PATIENCE);
+        if (leaderFromCrash && fault.causesCrashRecovery()) {
+            // A leader from a crash handover does not hand over again, until a switchover.
+            switchOver(before);
+            before = awaitHealthy("recovery after an unmeasured switchover", PATIENCE);
+        }
         emptyTable(before);
         Ledger ledger = new Ledger();
         WriterGroup writers = new WriterGroup(ledger);
-        writers.startRemote(lab.members(), lab.password());
         try {
-            return underWrites(fault, leaseAge, ledger);
+            workload.prepare(before);
+            writers.startRemote(lab.members(), lab.password());
+            Round round = underWrites(fault, leaseAge, ledger);
+            if (!round.successor().equals(round.primary())) {
+                leaderFromCrash = fault.causesCrashRecovery();
+            }
+            return round;
         } finally {
             writers.stop();
+            workload.release();
         }
     }
 
@@ -122,6 +145,10 @@ final class Contestant {
         // Without one nobody may take over.
         Optional<String> awaited = synchronous ? Optional.of(awaitedStandby()) : Optional.empty();
         String victim = fault.ofStandby() ? awaited.orElseThrow() : leader;
+        workload.verifyAndResumeReplay(leader);
+        if (fault == Fault.DCS_OUTAGE) {
+            return closeDcsPorts(victim, ledger);
+        }
         if (fault.ofStore()) {
             return afterTheStore(fault, victim, ledger);
         }
@@ -144,9 +171,37 @@ final class Contestant {
         }
         String successor = awaitHealthy("recovery after \"" + fault.title() + "\"", PATIENCE);
         long healed = System.nanoTime();
-        long outage = ledger.outageNanos(struck, healed);
+        long outage = outageNanos(ledger, struck);
         return round(
                 fault, victim, successor, ledger, outage, struck, healed, OptionalLong.empty());
+    }
+
+    /** Waits for one more commit, so that an outage that has not ended yet counts too. */
+    private long outageNanos(Ledger ledger, long struck) throws LabException, InterruptedException {
+        long now = System.nanoTime();
+        await("waiting for writes in the recovered cluster", () -> ledger.movedSince(now));
+        return ledger.outageNanos(struck, System.nanoTime());
+    }
+
+    private Round closeDcsPorts(String leader, Ledger ledger)
+            throws LabException, InterruptedException {
+        DcsFirewall.close(lab);
+        long struck = System.nanoTime();
+        try {
+            pause(DCS_OUTAGE);
+        } finally {
+            DcsFirewall.open();
+        }
+        long back = System.nanoTime();
+        // A leader can still be demoted just after the DCS has returned.
+        pause(CALM);
+        long calm = System.nanoTime();
+        await("waiting for writes after the DCS outage", () -> ledger.movedSince(calm));
+        String successor = awaitHealthy("recovery after the DCS outage", PATIENCE);
+        long healed = System.nanoTime();
+        long outage = outageNanos(ledger, struck);
+        OptionalLong resumed = OptionalLong.of(ledger.firstSince(back).orElseThrow() - back);
+        return round(Fault.DCS_OUTAGE, leader, successor, ledger, outage, struck, healed, resumed);
     }
 
     /** The old primary may accept writes for a while after the signal, so they do not count. */
@@ -163,7 +218,7 @@ final class Contestant {
         lab.startDaemon(lab.member(leader));
         String successor = awaitHealthy("recovery after SIGTERM", PATIENCE);
         long healed = System.nanoTime();
-        long outage = ledger.outageNanos(struck, healed);
+        long outage = outageNanos(ledger, struck);
         OptionalLong exitNanos = OptionalLong.of(exit.join() - struck);
         return round(
                 Fault.DAEMON_STOPPED, leader, successor, ledger, outage, struck, healed, exitNanos);
@@ -219,6 +274,9 @@ final class Contestant {
         return CALM.plusMillis(random.nextLong(loopWait.toMillis()));
     }
 
+    /**
+     * @param extraNanos until the daemon's exit, or from the end of a DCS outage until a commit
+     */
     private Round round(
             Fault fault,
             String victim,
@@ -227,7 +285,8 @@ final class Contestant {
             long outage,
             long struck,
             long healed,
-            OptionalLong exitNanos) {
+            OptionalLong extraNanos)
+            throws LabException {
         return new Round(
                 product,
                 fault,
@@ -236,8 +295,20 @@ final class Contestant {
                 outage,
                 ledger.overlapNanos(struck, healed),
                 healed - struck,
-                exitNanos,
+                fault == Fault.DAEMON_STOPPED ? extraNanos : OptionalLong.empty(),
+                fault == Fault.DCS_OUTAGE ? extraNanos : OptionalLong.empty(),
+                lostCommits(ledger, successor),
                 ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+    }
+
+    /** The clients still write, so only the commits before the query's snapshot count. */
+    private long lostCommits(Ledger ledger, String primary) throws LabException {
+        long now = System.nanoTime();
+        try (Connection connection = connect(primary)) {
+            return ledger.lostBetween(Long.MIN_VALUE, now, MemberWriter.ids(connection));
+        } catch (SQLException e) {
+            throw new LabException("could not read the test table: " + e.getMessage(), e);
+        }
     }
 
     /**
@@ -260,10 +331,8 @@ final class Contestant {
 
     private void strike(Fault fault, String victim) throws LabException, InterruptedException {
         switch (fault) {
-            case SWITCHOVER -> {
-                LabMember asked = lab.member(victim);
-                lab.rest().switchover(asked, victim, candidateBeside(victim));
-            }
+            case SWITCHOVER -> switchOver(victim);
+            case BACKEND_KILLED -> killBackend(victim);
             case POSTMASTER_KILLED, STANDBY_KILLED -> postmaster(victim).destroyForcibly();
             case NODE_LOST -> lab.loseNode(victim);
             case STANDBY_FROZEN -> {
@@ -271,6 +340,28 @@ final class Contestant {
                     Signals.freeze(process.pid());
                 }
             }
+        }
+    }
+
+    private void switchOver(String leader) throws LabException, InterruptedException {
+        String candidate = synchronous ? awaitedStandby() : candidateBeside(leader);
+        try {
+            lab.rest().switchover(lab.member(leader), leader, candidate);
+        } catch (LabException e) {
+            // After a long checkpoint or replay, the request times out but the switchover goes on.
+            System.err.println(
+                    product.title() + ": " + e.getMessage() + "; waiting for " + candidate);
+        }
+        await(
+                "waiting for the switchover to " + candidate,
+                () -> lab.picture().leader().equals(Optional.of(candidate)));
+    }
+
+    private void killBackend(String member) throws LabException {
+        try (Connection connection = connect(member)) {
+            Signals.kill(Workload.number(connection, "select pg_backend_pid()"));
+        } catch (SQLException e) {
+            throw new LabException("could not start a backend to kill: " + e.getMessage(), e);
         }
     }
 
@@ -365,7 +456,8 @@ final class Contestant {
     }
 
     private Connection connect(String member) throws SQLException, LabException {
-        return MemberWriter.connect(lab.member(member).publicPostgresPort(), lab.password());
+        return MemberWriter.connectPatiently(
+                lab.member(member).publicPostgresPort(), lab.password());
     }
 
     private void pause(Duration time) throws LabException, InterruptedException {

@@ -4,9 +4,11 @@ import java.util.OptionalLong;
 
 /** What is done to a member. The key is for machines, the title for people. */
 enum Fault {
+    BACKEND_KILLED("backend_killed", "backend killed", OptionalLong.empty()),
     SWITCHOVER("switchover", "switchover to a candidate", OptionalLong.of(800)),
     POSTMASTER_KILLED("postmaster_killed", "postmaster killed", OptionalLong.of(1000)),
     DAEMON_STOPPED("daemon_stopped", "SIGTERM to the daemon", OptionalLong.empty()),
+    DCS_OUTAGE("dcs_outage", "DCS unreachable for 12 s", OptionalLong.empty()),
     NODE_LOST("node_lost", "node lost", OptionalLong.empty()),
     STORE_BACK("store_back", "DCS killed and restarted", OptionalLong.of(500)),
     STORE_THAWED("store_thawed", "DCS frozen and resumed", OptionalLong.of(500)),
@@ -39,6 +41,11 @@ enum Fault {
     /** It strikes the store, and no member. */
     boolean ofStore() {
         return this == STORE_BACK || this == STORE_THAWED;
+    }
+
+    /** The primary needs crash recovery while its daemon runs, so it may hand over. */
+    boolean causesCrashRecovery() {
+        return this == BACKEND_KILLED || this == POSTMASTER_KILLED || this == DCS_OUTAGE;
     }
 
     /** A round of it waits for a lease to run out. */

@@ -52,22 +52,34 @@ final class GeneratedBenchmark implements Callable<Integer> {
 
     private enum Measurement {
         IDLE,
+        BACKEND_KILLED,
         SWITCHOVER,
         POSTMASTER_KILLED,
         DAEMON_STOPPED,
+        DCS_OUTAGE,
         NODE_LOST
     }
 
     @Mixin private ClusterOption kind = new ClusterOption();
+
+    @Mixin private WorkloadOptions workload = new WorkloadOptions();
 
     @Option(
             names = "--measure",
             paramLabel = "NAME",
             split = ",",
             description =
-                    "Comma-separated measurements: idle, switchover, postmaster_killed,"
-                            + " daemon_stopped (SIGTERM), node_lost (default: all).")
-    private List<Measurement> measurements = List.of(Measurement.values());
+                    "Comma-separated measurements: idle, backend_killed, switchover,"
+                            + " postmaster_killed, daemon_stopped (SIGTERM), dcs_outage (12 s;"
+                            + " requires root and nft), node_lost. Default: with --history all but"
+                            + " idle, otherwise all but backend_killed and dcs_outage.")
+    private List<Measurement> measurements = new ArrayList<>();
+
+    @Option(
+            names = "--only",
+            paramLabel = "CLUSTER",
+            description = "Measure only one cluster: matriarch, baseline or patroni.")
+    private Optional<Subject> only = Optional.empty();
 
     @Option(
             names = "--baseline",
@@ -114,12 +126,10 @@ final class GeneratedBenchmark implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(this::end, "end"));
         try {
-            if (settle < 0 || seconds < 1 || rounds < 1) {
-                throw new LabException(
-                        "--seconds and --rounds must be at least 1, and --settle at least 0");
-            }
+            checkOptions();
             Map<String, String> environment =
                     Environment.describe(System.getProperty("matriarch.commit", "unknown"));
+            environment.put("database", workload.description());
             startClusters();
             try {
                 measure();
@@ -139,17 +149,54 @@ final class GeneratedBenchmark implements Callable<Integer> {
         }
     }
 
-    /** The baseline starts first, so that its JVMs have had at least as long to compile. */
-    private void startClusters() throws LabException, InterruptedException {
-        if (!withoutPatroni && Environment.peerVersion().isEmpty()) {
+    private void checkOptions() throws LabException, InterruptedException {
+        if (settle < 0 || seconds < 1 || rounds < 1) {
+            throw new LabException(
+                    "--seconds and --rounds must be at least 1, and --settle at least 0");
+        }
+        workload.check();
+        if (only.isPresent() && !isSelected(only.get())) {
+            throw new LabException(
+                    "--only baseline requires --baseline, and --only patroni excludes --no-peer");
+        }
+        if (isSelected(Subject.PATRONI) && Environment.peerVersion().isEmpty()) {
             throw new LabException("Patroni is not installed; run dev/patroni, or use --no-peer");
         }
-        Path home = Path.of(System.getProperty("matriarch.home"));
-        if (baseline.isPresent()) {
-            start(Subject.BASELINE, Product.MATRIARCH, baseline.get());
+        if (isSelected(Measurement.DCS_OUTAGE)) {
+            DcsFirewall.checkAvailable();
         }
-        start(Subject.MATRIARCH, Product.MATRIARCH, home);
-        if (!withoutPatroni) {
+    }
+
+    private boolean isSelected(Subject subject) {
+        return only.orElse(subject) == subject
+                && switch (subject) {
+                    case MATRIARCH -> true;
+                    case BASELINE -> baseline.isPresent();
+                    case PATRONI -> !withoutPatroni;
+                };
+    }
+
+    private boolean isSelected(Measurement measurement) {
+        if (!measurements.isEmpty()) {
+            return measurements.contains(measurement);
+        }
+        return switch (measurement) {
+            case IDLE -> !workload.hasHistory();
+            case BACKEND_KILLED, DCS_OUTAGE -> workload.hasHistory();
+            default -> true;
+        };
+    }
+
+    /** The baseline starts first, so that its JVMs have had at least as long to compile. */
+    private void startClusters() throws LabException, InterruptedException {
+        Path home = Path.of(System.getProperty("matriarch.home"));
+        if (isSelected(Subject.BASELINE)) {
+            start(Subject.BASELINE, Product.MATRIARCH, baseline.orElseThrow());
+        }
+        if (isSelected(Subject.MATRIARCH)) {
+            start(Subject.MATRIARCH, Product.MATRIARCH, home);
+        }
+        if (isSelected(Subject.PATRONI)) {
             start(Subject.PATRONI, Product.PEER, home);
         }
     }
@@ -166,7 +213,13 @@ final class GeneratedBenchmark implements Callable<Integer> {
             clusters.put(
                     subject,
                     new Contestant(
-                            product, lab, ending, new Random(), loopWait, kind.isGenerated()));
+                            product,
+                            lab,
+                            new Workload(workload, lab, ending),
+                            ending,
+                            new Random(),
+                            loopWait,
+                            workload.isSynchronous(kind.isGenerated())));
         }
         long since = System.nanoTime();
         clusters.get(subject).start();
@@ -185,12 +238,14 @@ final class GeneratedBenchmark implements Callable<Integer> {
 
     private void measure() throws LabException, InterruptedException {
         for (Measurement measurement : Measurement.values()) {
-            if (measurements.contains(measurement)) {
+            if (isSelected(measurement)) {
                 switch (measurement) {
                     case IDLE -> measureIdle();
+                    case BACKEND_KILLED -> measureOutages(Fault.BACKEND_KILLED);
                     case SWITCHOVER -> measureOutages(Fault.SWITCHOVER);
                     case POSTMASTER_KILLED -> measureOutages(Fault.POSTMASTER_KILLED);
                     case DAEMON_STOPPED -> measureOutages(Fault.DAEMON_STOPPED);
+                    case DCS_OUTAGE -> measureOutages(Fault.DCS_OUTAGE);
                     case NODE_LOST -> measureOutages(Fault.NODE_LOST);
                 }
             }
@@ -252,6 +307,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
             for (Subject subject : order) {
                 Contestant cluster = clusters.get(subject);
                 Optional<String> dcsLeader = dcsLeaders.get(subject);
+                long since = System.nanoTime();
                 Round round = cluster.round(fault, Optional.empty());
                 // A voter that is still starting would slow the next cluster's round down.
                 dcsLeaders.put(subject, awaitDcsLeader(subject));
@@ -260,13 +316,18 @@ final class GeneratedBenchmark implements Callable<Integer> {
                 outages.add(outage);
                 System.err.printf(
                         Locale.ROOT,
-                        "%-25s %d/%d  %-14s  outage %6.0f ms, recovered in %6.0f ms%s%s%n",
+                        "%-25s %d/%d  %-14s  outage %6.0f ms, recovered in %6.0f ms,"
+                                + " %s to %s, %d commits lost, round took %d s%s%s%n",
                         fault.title(),
                         number,
                         rounds,
                         subject.title(),
                         round.outageMillis(),
                         round.healedMillis(),
+                        round.primary(),
+                        round.successor(),
+                        round.lostCommits(),
+                        Duration.ofNanos(System.nanoTime() - since).toSeconds(),
                         outage.dcsLeader() ? ", on the DCS leader's host" : "",
                         round.overlapNanos() > 0 ? "  SPLIT-BRAIN" : "");
             }
@@ -275,8 +336,15 @@ final class GeneratedBenchmark implements Callable<Integer> {
     }
 
     private GeneratedResults results() {
-        int lease = clusters.get(Subject.MATRIARCH).lab().plan().ttl();
-        return new GeneratedResults(Duration.ofSeconds(lease), kind.isGenerated(), idle, outages);
+        // Matriarch is the first subject, and no target applies without it.
+        int lease = clusters.values().iterator().next().lab().plan().ttl();
+        return new GeneratedResults(
+                Duration.ofSeconds(lease),
+                kind.isGenerated(),
+                workload.isSynchronous(kind.isGenerated()),
+                workload.hasHistory(),
+                idle,
+                outages);
     }
 
     private void pause(int time) throws LabException, InterruptedException {

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -15,13 +18,22 @@ import java.util.function.ToDoubleFunction;
  *
  * @param lease of the Matriarch cluster
  * @param embeddedRaft whether the daemons of that cluster are also its DCS
+ * @param synchronous whether commits waited for a standby
+ * @param history whether the database had a history of writes at each fault
  */
 record GeneratedResults(
-        Duration lease, boolean embeddedRaft, List<IdleMember> idle, List<Outage> outages) {
+        Duration lease,
+        boolean embeddedRaft,
+        boolean synchronous,
+        boolean history,
+        List<IdleMember> idle,
+        List<Outage> outages) {
     private static final double CPU_OF_BASELINE = 1.0 / 3;
     private static final double CPU_OF_BASELINE_ON_ETCD = 0.5;
     private static final double CPU_OF_PATRONI = 1.5;
     private static final Duration BEYOND_LEASE = Duration.ofSeconds(1);
+    private static final Duration AFTER_CRASH = Duration.ofSeconds(2);
+    private static final Duration AFTER_DCS_OUTAGE = Duration.ofSeconds(2);
 
     /** A cluster that is measured. */
     enum Subject {
@@ -65,10 +77,31 @@ record GeneratedResults(
             String text = "node lost: longest outage %.0f ms (target: at most %d ms)";
             marks.add(new Mark(format(text, longest, limit), longest <= limit));
         }
+        if (history) {
+            addMedianMark(
+                    marks,
+                    Fault.BACKEND_KILLED,
+                    "outage",
+                    GeneratedResults::outageNanos,
+                    AFTER_CRASH);
+            addMedianMark(
+                    marks,
+                    Fault.POSTMASTER_KILLED,
+                    "outage",
+                    GeneratedResults::outageNanos,
+                    AFTER_CRASH);
+        }
+        addMedianMark(
+                marks,
+                Fault.DCS_OUTAGE,
+                "time from its return to a commit",
+                Round::resumedNanos,
+                AFTER_DCS_OUTAGE);
         for (Fault fault : Fault.values()) {
             List<Outage> ours = outages(Subject.MATRIARCH, fault);
             List<Outage> patronis = outages(Subject.PATRONI, fault);
-            if (!ours.isEmpty() && !patronis.isEmpty()) {
+            // Patroni's longer lease outlasts the DCS outage, so that comparison is no target.
+            if (!ours.isEmpty() && !patronis.isEmpty() && fault != Fault.DCS_OUTAGE) {
                 double ratio = millis(ours).median() / millis(patronis).median();
                 String text = "%s: %.2f times Patroni's median outage (target: below 1)";
                 marks.add(new Mark(format(text, fault.title(), ratio), ratio < 1));
@@ -79,7 +112,28 @@ record GeneratedResults(
             long overlaps = ours.stream().filter(it -> it.round.overlapNanos() > 0).count();
             marks.add(new Mark("Matriarch rounds with split-brain: " + overlaps, overlaps == 0));
         }
+        if (!ours.isEmpty() && synchronous) {
+            long commits = lostCommits(ours);
+            marks.add(new Mark("Matriarch's lost commits: " + commits, commits == 0));
+        }
         return marks;
+    }
+
+    private void addMedianMark(
+            List<Mark> marks,
+            Fault fault,
+            String what,
+            Function<Round, OptionalLong> nanos,
+            Duration limit) {
+        Optional<Figures> figures = millis(outages(Subject.MATRIARCH, fault), nanos);
+        if (figures.isPresent()) {
+            double median = figures.get().median();
+            String text = "%s: median %s %.0f ms (target: at most %d ms)";
+            marks.add(
+                    new Mark(
+                            format(text, fault.title(), what, median, limit.toMillis()),
+                            median <= limit.toMillis()));
+        }
     }
 
     /** Compares the means of all members, because the DCS leader can be on any host. */
@@ -112,8 +166,10 @@ record GeneratedResults(
         }
         if (!outages.isEmpty()) {
             text.append("| Fault | Cluster | Rounds | Of them on the DCS leader's host")
-                    .append(" | Write outage, ms: median (min to max) | Daemon exits after, ms |\n")
-                    .append("|---|---|---|---|---|---|\n");
+                    .append(" | Write outage, ms: median (min to max) | Daemon exits after, ms |")
+                    .append(
+                            " First commit after the DCS returns, ms | Leader changes | Lost commits |\n")
+                    .append("|---|---|---|---|---|---|---|---|---|\n");
             for (Fault fault : Fault.values()) {
                 for (Subject subject : Subject.values()) {
                     text.append(outageRow(subject, fault));
@@ -152,19 +208,19 @@ record GeneratedResults(
         if (rounds.isEmpty()) {
             return "";
         }
-        double[] exits =
-                rounds.stream()
-                        .flatMapToLong(it -> it.round.exitNanos().stream())
-                        .mapToDouble(nanos -> nanos / 1e6)
-                        .toArray();
         return format(
-                "| %s | %s | %d | %d | %s | %s |\n",
+                "| %s | %s | %d | %d | %s | %s | %s | %d | %d |\n",
                 fault.title(),
                 subject.title(),
                 rounds.size(),
                 rounds.stream().filter(Outage::dcsLeader).count(),
                 range(millis(rounds)),
-                exits.length == 0 ? "" : range(Figures.of(exits)));
+                millis(rounds, Round::exitNanos).map(GeneratedResults::range).orElse(""),
+                millis(rounds, Round::resumedNanos).map(GeneratedResults::range).orElse(""),
+                rounds.stream()
+                        .filter(it -> !it.round.successor().equals(it.round.primary()))
+                        .count(),
+                lostCommits(rounds));
     }
 
     private List<IdleMember> members(Subject subject) {
@@ -184,6 +240,25 @@ record GeneratedResults(
 
     private static Figures millis(List<Outage> rounds) {
         return Figures.of(rounds.stream().mapToDouble(it -> it.round.outageMillis()).toArray());
+    }
+
+    /** Empty if no round has the figure. */
+    private static Optional<Figures> millis(
+            List<Outage> rounds, Function<Round, OptionalLong> nanos) {
+        double[] values =
+                rounds.stream()
+                        .flatMapToLong(it -> nanos.apply(it.round).stream())
+                        .mapToDouble(value -> value / 1e6)
+                        .toArray();
+        return values.length == 0 ? Optional.empty() : Optional.of(Figures.of(values));
+    }
+
+    private static OptionalLong outageNanos(Round round) {
+        return OptionalLong.of(round.outageNanos());
+    }
+
+    private static long lostCommits(List<Outage> rounds) {
+        return rounds.stream().mapToLong(it -> it.round.lostCommits()).sum();
     }
 
     private static String range(Figures figures) {

@@ -16,6 +16,8 @@ import java.util.OptionalLong;
  * @param healedNanos from the fault until every standby streams again; for a lost node this
  *     includes the time until it was started again
  * @param exitNanos from SIGTERM until the daemon has exited; empty for the other faults
+ * @param resumedNanos from the end of a short DCS outage until a commit; empty for the other faults
+ * @param lostCommits acknowledged commits that the successor lacks
  * @param load processes that ran or waited for a core on average over the last minute
  */
 record Round(
@@ -27,6 +29,8 @@ record Round(
         long overlapNanos,
         long healedNanos,
         OptionalLong exitNanos,
+        OptionalLong resumedNanos,
+        long lostCommits,
         double load) {
     private static final double NANOS_PER_MILLI = 1e6;
 

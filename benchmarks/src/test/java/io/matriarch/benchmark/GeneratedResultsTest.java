@@ -20,7 +20,7 @@ class GeneratedResultsTest {
     private final List<IdleMember> idle = new ArrayList<>();
     private final List<Outage> outages = new ArrayList<>();
     private final GeneratedResults results =
-            new GeneratedResults(Duration.ofSeconds(10), true, idle, outages);
+            new GeneratedResults(Duration.ofSeconds(10), true, true, false, idle, outages);
 
     /** The first member is the leader, and the second is the DCS leader. */
     private void idleCpu(Subject subject, double... seconds) {
@@ -34,7 +34,18 @@ class GeneratedResultsTest {
             Subject subject, Fault fault, long millis, long overlap, OptionalLong exit) {
         Product product = subject == Subject.PATRONI ? Product.PEER : Product.MATRIARCH;
         Round round =
-                new Round(product, fault, "node1", "node2", millis * MILLI, overlap, 0, exit, 0);
+                new Round(
+                        product,
+                        fault,
+                        "node1",
+                        "node2",
+                        millis * MILLI,
+                        overlap,
+                        0,
+                        exit,
+                        OptionalLong.empty(),
+                        0,
+                        0);
         outages.add(new Outage(subject, outages.isEmpty(), round));
     }
 
@@ -99,6 +110,57 @@ class GeneratedResultsTest {
         outage(Subject.MATRIARCH, Fault.SWITCHOVER, 500, 1, OptionalLong.empty());
 
         assertThat(results.marks())
-                .containsExactly(new Mark("Matriarch rounds with split-brain: 1", false));
+                .contains(new Mark("Matriarch rounds with split-brain: 1", false));
+    }
+
+    private void dcsOutage(Subject subject, long millis, long resumedMillis, long lostCommits) {
+        Round round =
+                new Round(
+                        Product.MATRIARCH,
+                        Fault.DCS_OUTAGE,
+                        "node1",
+                        "node1",
+                        millis * MILLI,
+                        0,
+                        0,
+                        OptionalLong.empty(),
+                        OptionalLong.of(resumedMillis * MILLI),
+                        lostCommits,
+                        0);
+        outages.add(new Outage(subject, false, round));
+    }
+
+    @Test
+    void aLostCommitMissesATargetOnlyInSynchronousMode() {
+        dcsOutage(Subject.MATRIARCH, 5000, 500, 3);
+        GeneratedResults asynchronous =
+                new GeneratedResults(Duration.ofSeconds(10), true, false, false, idle, outages);
+
+        assertThat(results.text()).contains("NOT MET: Matriarch's lost commits: 3");
+        assertThat(asynchronous.text())
+                .contains("| 500 (500 to 500) | 0 | 3 |")
+                .doesNotContain("NOT MET");
+    }
+
+    @Test
+    void aDcsOutageIsJudgedByTheTimeAfterItsEnd() {
+        dcsOutage(Subject.PATRONI, 20, 5, 0);
+        dcsOutage(Subject.MATRIARCH, 7000, 2000, 0);
+        assertThat(results.marks()).allMatch(Mark::met);
+
+        dcsOutage(Subject.MATRIARCH, 7000, 2002, 0);
+        assertThat(results.text()).contains("NOT MET: DCS unreachable for 12 s");
+    }
+
+    @Test
+    void aCrashWithAHistoryMayStopWritesForTwoSeconds() {
+        outages(Subject.MATRIARCH, Fault.BACKEND_KILLED, 2000);
+        outages(Subject.MATRIARCH, Fault.POSTMASTER_KILLED, 2001);
+        GeneratedResults withHistory =
+                new GeneratedResults(Duration.ofSeconds(10), true, true, true, idle, outages);
+
+        assertThat(withHistory.text())
+                .contains(
+                        "- met: backend killed", "NOT MET: postmaster killed: median outage 2001");
     }
 }

@@ -25,6 +25,8 @@ class ResultsTest {
                             0,
                             5_000_000_000L,
                             OptionalLong.empty(),
+                            OptionalLong.empty(),
+                            0,
                             0));
         }
     }
@@ -82,6 +84,8 @@ class ResultsTest {
                         2,
                         3,
                         OptionalLong.empty(),
+                        OptionalLong.empty(),
+                        0,
                         0));
 
         assertThat(notMet()).singleElement().asString().contains("with split-brain: 1");
