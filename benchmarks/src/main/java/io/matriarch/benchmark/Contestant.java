@@ -47,6 +47,7 @@ final class Contestant {
     private final Duration loopWait;
     private final boolean synchronous;
     private boolean leaderFromCrash;
+    private boolean restartLostNode = true;
 
     /**
      * @param loopWait the fault strikes at a random instant of so long a span: a daemon that looks
@@ -111,6 +112,7 @@ final class Contestant {
             // A leader from a crash handover does not hand over again, until a switchover.
             switchOver(before);
             before = awaitHealthy("recovery after an unmeasured switchover", PATIENCE);
+            leaderFromCrash = false;
         }
         emptyTable(before);
         Ledger ledger = new Ledger();
@@ -127,6 +129,15 @@ final class Contestant {
             writers.stop();
             workload.release();
         }
+    }
+
+    /**
+     * Loses the primary's node and leaves it down, so no round can follow. That saves its crash
+     * recovery and rewind, which take longer than the outage.
+     */
+    Round loseNodePermanently() throws LabException, InterruptedException {
+        restartLostNode = false;
+        return round(Fault.NODE_LOST, Optional.empty());
     }
 
     private Round underWrites(Fault fault, Optional<Duration> leaseAge, Ledger ledger)
@@ -157,11 +168,11 @@ final class Contestant {
         }
         long struck = System.nanoTime();
         strike(fault, victim);
-        long effective = struck + SETTLE.toNanos();
+        long effective = System.nanoTime() + SETTLE.toNanos();
         await(
                 "waiting for writes after \"" + fault.title() + "\"",
                 () -> ledger.movedSince(effective));
-        if (fault == Fault.NODE_LOST) {
+        if (fault == Fault.NODE_LOST && restartLostNode) {
             lab.restartNode(leader);
         }
         if (fault == Fault.STANDBY_FROZEN) {
@@ -169,11 +180,25 @@ final class Contestant {
                 Signals.thaw(process.pid());
             }
         }
-        String successor = awaitHealthy("recovery after \"" + fault.title() + "\"", PATIENCE);
+        String successor =
+                restartLostNode
+                        ? awaitHealthy("recovery after \"" + fault.title() + "\"", PATIENCE)
+                        : awaitRemainingMembers();
         long healed = System.nanoTime();
         long outage = outageNanos(ledger, struck);
         return round(
                 fault, victim, successor, ledger, outage, struck, healed, OptionalLong.empty());
+    }
+
+    /** Waits until the remaining standby is the synchronous one, which can stall commits too. */
+    private String awaitRemainingMembers() throws LabException, InterruptedException {
+        if (synchronous) {
+            awaitedStandby();
+        }
+        pause(CALM);
+        return lab.await("waiting for a leader", PATIENCE, it -> it.leader().isPresent())
+                .leader()
+                .orElseThrow();
     }
 
     /** Waits for one more commit, so that an outage that has not ended yet counts too. */

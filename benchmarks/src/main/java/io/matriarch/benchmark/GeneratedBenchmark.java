@@ -50,6 +50,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
     private static final int FAILED = 2;
     private static final Duration DCS_TIMEOUT = Duration.ofMinutes(2);
 
+    /** In the order in which they run. The last round of a lost node can leave that node down. */
     private enum Measurement {
         IDLE,
         BACKEND_KILLED,
@@ -308,9 +309,14 @@ final class GeneratedBenchmark implements Callable<Integer> {
                 Contestant cluster = clusters.get(subject);
                 Optional<String> dcsLeader = dcsLeaders.get(subject);
                 long since = System.nanoTime();
-                Round round = cluster.round(fault, Optional.empty());
-                // A voter that is still starting would slow the next cluster's round down.
-                dcsLeaders.put(subject, awaitDcsLeader(subject));
+                Round round;
+                if (fault == Fault.NODE_LOST && number == rounds && workload.hasHistory()) {
+                    round = cluster.loseNodePermanently();
+                } else {
+                    round = cluster.round(fault, Optional.empty());
+                    // A voter that is still starting would slow the next cluster's round down.
+                    dcsLeaders.put(subject, awaitDcsLeader(subject));
+                }
                 Outage outage =
                         new Outage(subject, dcsLeader.equals(Optional.of(round.primary())), round);
                 outages.add(outage);

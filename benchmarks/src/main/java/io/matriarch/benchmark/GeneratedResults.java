@@ -100,7 +100,7 @@ record GeneratedResults(
         for (Fault fault : Fault.values()) {
             List<Outage> ours = outages(Subject.MATRIARCH, fault);
             List<Outage> patronis = outages(Subject.PATRONI, fault);
-            // Patroni's longer lease outlasts the DCS outage, so that comparison is no target.
+            // With its longer lease, Patroni stops writes later in a DCS outage.
             if (!ours.isEmpty() && !patronis.isEmpty() && fault != Fault.DCS_OUTAGE) {
                 double ratio = millis(ours).median() / millis(patronis).median();
                 String text = "%s: %.2f times Patroni's median outage (target: below 1)";
