@@ -8,6 +8,9 @@ import java.util.regex.Pattern;
 /** The processes of a standby, found by their titles. This needs no login. */
 record RecoveryProcesses(PostmasterTracker tracker) {
     private static final Pattern STARTUP = Pattern.compile(": startup( |$)");
+    private static final Pattern RECEIVER =
+            Pattern.compile(
+                    "^postgres: (\\S+: )?walreceiver( +(streaming|restarting|idle|waiting).*| *)$");
     private static final Pattern BLOCKED_STARTUP = Pattern.compile(": startup .*waiting *$");
     private static final String CLIENT = "(\\(\\d+\\)|\\[local]) ";
     private static final Pattern BLOCKED_CLIENT = Pattern.compile(CLIENT + ".* waiting *$");
@@ -17,6 +20,10 @@ record RecoveryProcesses(PostmasterTracker tracker) {
 
     List<Long> startup() {
         return titled(STARTUP);
+    }
+
+    List<Long> receiver() {
+        return titled(RECEIVER);
     }
 
     /** The shell commands that the startup process waits for. */

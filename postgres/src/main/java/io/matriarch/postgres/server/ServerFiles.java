@@ -45,12 +45,22 @@ public final class ServerFiles {
 
     /** Renames a complete file over another in the same directory, and syncs both. */
     public void moveDurably(Path from, Path to) throws IOException {
-        Path directory = to.toAbsolutePath().getParent();
-        Files.setPosixFilePermissions(from, mode(directory.toRealPath()));
-        giveAway(from);
-        sync(from);
+        finish(from);
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        sync(directory);
+        sync(to.toAbsolutePath().getParent());
+    }
+
+    /** Like {@link #moveDurably}, but it keeps the old name, and fails if the new one exists. */
+    public void linkDurably(Path from, Path to) throws IOException {
+        finish(from);
+        Files.createLink(to, from);
+        sync(to.toAbsolutePath().getParent());
+    }
+
+    private void finish(Path file) throws IOException {
+        Files.setPosixFilePermissions(file, mode(file.toAbsolutePath().getParent().toRealPath()));
+        giveAway(file);
+        sync(file);
     }
 
     /** Replaces a file that holds a secret. */
