@@ -5,6 +5,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.replication.Follower;
+import io.matriarch.postgres.replication.OfferedWal;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.SiteCatchUp;
 import io.matriarch.postgres.replication.WalFetcher;
@@ -25,6 +26,7 @@ record Actions(
         Follower follower,
         SiteCatchUp catchUp,
         WalFetcher walFetcher,
+        OfferedWal offeredWal,
         Divergence divergence,
         Rewinder rewinder,
         CrashRecoverer recoverer) {
@@ -77,8 +79,8 @@ record Actions(
             return catchUp.run(it.site(), cancellation);
         } else if (action instanceof PostgresAction.FetchWal it) {
             return walFetcher.fetch(it.source(), it.target(), cancellation);
-        } else if (action instanceof PostgresAction.FetchOfferedWal) {
-            return new ActionResult.Failed("this daemon cannot fetch WAL from another daemon");
+        } else if (action instanceof PostgresAction.FetchOfferedWal it) {
+            return offeredWal.fetch(it, cancellation);
         } else if (action instanceof PostgresAction.Reinitialize it) {
             return clones.reinitialize(it, cancellation);
         } else if (action instanceof PostgresAction.StartPrimary it) {

@@ -4,6 +4,7 @@ import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.AlteredSettings;
 import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.port.Fault;
+import io.matriarch.engine.port.HandoverWal;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PostgresPorts;
@@ -33,6 +34,7 @@ import java.util.function.Supplier;
 public final class LocalPostgres implements AutoCloseable {
     private final PostgresPorts ports;
     private final LocalProcedures procedures;
+    private final HandoverWal handoverWal;
     private final ConfigChecks configChecks;
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
@@ -63,6 +65,7 @@ public final class LocalPostgres implements AutoCloseable {
                         why -> scheduler.execute(() -> events.changed(why)));
         ports = wiring.ports;
         procedures = wiring.procedures;
+        handoverWal = wiring.offeredWal;
         configChecks = wiring.configChecks;
         installation = wiring.installation;
         tracker = wiring.tracker;
@@ -81,6 +84,10 @@ public final class LocalPostgres implements AutoCloseable {
     /** The upgrade and the restore, which can keep the HA loop from acting on PostgreSQL. */
     public LocalProcedures procedures() {
         return procedures;
+    }
+
+    public HandoverWal handoverWal() {
+        return handoverWal;
     }
 
     /** See {@link Observations#next}. */

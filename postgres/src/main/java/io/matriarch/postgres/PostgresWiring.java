@@ -42,6 +42,7 @@ import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.replication.ConfirmedWalCheck;
 import io.matriarch.postgres.replication.Follower;
+import io.matriarch.postgres.replication.OfferedWal;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.Reconnector;
 import io.matriarch.postgres.replication.ReplayBlockers;
@@ -106,6 +107,7 @@ final class PostgresWiring {
     final CurrentInstallation installation;
     final PostmasterTracker tracker;
     final LocalProcedures procedures;
+    final OfferedWal offeredWal;
     final Guardian guardian;
     final ArchiveMonitor archive;
     final Observations observations;
@@ -370,6 +372,14 @@ final class PostgresWiring {
         RestoreCommandWatch restoreCommand =
                 new RestoreCommandWatch(
                         installation, tracker, lifecycle, dcs, isStreaming(observations));
+        offeredWal =
+                new OfferedWal(
+                        installation,
+                        tracker,
+                        memberFiles,
+                        blockers,
+                        restoreCommand,
+                        statusOf(observations));
         Promoter promoter =
                 new Promoter(
                         installation,
@@ -422,6 +432,7 @@ final class PostgresWiring {
                         follower,
                         new SiteCatchUp(installation, follower, blockers, io),
                         walFetcher,
+                        offeredWal,
                         new Divergence(installation, tracker),
                         rewinder,
                         new CrashRecoverer(installation, tracker, starter, dcs, readyWal));

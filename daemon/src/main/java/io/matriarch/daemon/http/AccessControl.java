@@ -34,6 +34,19 @@ final class AccessControl {
         networks = config.allowlist().stream().flatMap(item -> resolve(item).stream()).toList();
     }
 
+    /** For a route that an open API must not serve. Call it after {@link #refusal}. */
+    static Optional<Response> unlessAuthenticated(
+            RestApiConfig config, Request request, String procedure) {
+        return config.username().isPresent() || request.verifiedClient()
+                ? Optional.empty()
+                : Optional.of(
+                        Response.text(
+                                403,
+                                "a "
+                                        + procedure
+                                        + " needs a REST API with authentication; set restapi.authentication, or use client certificates"));
+    }
+
     /** Whether {@link #refusal} may block for this request. */
     boolean resolvesNamesFor(Request request) {
         return config.allowlistIncludeMembers() && !contains(networks, request.peer());

@@ -1,6 +1,7 @@
 package io.matriarch.daemon.http;
 
 import io.matriarch.daemon.http.ClientConnections.Client;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.rest.RequestTarget;
@@ -11,7 +12,6 @@ import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.SameThreadExecutor;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -156,7 +156,7 @@ final class ExchangeHandler implements HttpHandler {
                                     exchange.getResponseHeaders().put(new HttpString(name), value));
         }
         // A text would be cut into Undertow's own buffers, which are small.
-        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+        byte[] body = response.body().getBytes(RestResponse.charset(response.contentType()));
         exchange.getResponseSender().send(ByteBuffer.wrap(body));
         return body.length;
     }

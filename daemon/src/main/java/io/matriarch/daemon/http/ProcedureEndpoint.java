@@ -24,17 +24,13 @@ final class ProcedureEndpoint implements Endpoint {
 
     @Override
     public CompletionStage<Response> answer(Request request) {
-        // The steps run programs and send the catalogs, so an open API is not enough.
-        if (config.get().username().isEmpty() && !request.verifiedClient()) {
-            return text(
-                    403,
-                    "a "
-                            + procedure
-                            + " needs a REST API with authentication; set restapi.authentication, or use client certificates");
-        }
         RequestBody body = RequestBody.required(request);
-        if (body.refusal().isPresent()) {
-            return CompletableFuture.completedFuture(body.refusal().get());
+        // The steps run programs and send the catalogs, so an open API is not enough.
+        Optional<Response> refusal =
+                AccessControl.unlessAuthenticated(config.get(), request, procedure)
+                        .or(body::refusal);
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(refusal.get());
         }
         return steps.map(member -> member.run(body.object()).thenApply(ProcedureEndpoint::response))
                 .orElseGet(() -> text(503, "the daemon is starting"));

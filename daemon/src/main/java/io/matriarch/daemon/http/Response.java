@@ -1,6 +1,7 @@
 package io.matriarch.daemon.http;
 
 import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.port.MemberControl.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,12 @@ record Response(
     /** Bare text; clients of the peer expect it under this type. */
     static Response text(int status, String body) {
         return new Response(status, Optional.of("text/html"), body, Map.of(), true);
+    }
+
+    static Response binary(byte[] bytes) {
+        Optional<String> type = Optional.of(RestResponse.BINARY);
+        return new Response(
+                200, type, new String(bytes, RestResponse.charset(type)), Map.of(), false);
     }
 
     static Response of(Reply reply) {

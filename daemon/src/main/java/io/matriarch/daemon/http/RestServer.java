@@ -10,6 +10,7 @@ import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.rest.WalTransfer;
 import io.matriarch.engine.tls.TlsContexts;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.EntryKind;
@@ -41,6 +42,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
      * @param store the cluster's entries
      * @param peers asks other members
      * @param client fetches the documents of other members for the status page
+     * @param transfer sends and receives the WAL of a crash handover
      * @param parameters checks those of PostgreSQL before they are stored
      * @param checks of restarts and logins
      * @param reload reads the local configuration again
@@ -54,6 +56,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
             ClusterStore store,
             PeerQuestion peers,
             Supplier<RestClient> client,
+            WalTransfer transfer,
             ParameterCheck parameters,
             MemberChecks checks,
             Runnable reload,
@@ -130,6 +133,9 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 .guarded("POST", "upgrade", upgrade)
                 .guarded("POST", "restore", restore)
                 .guarded("POST", "reload", member::reload);
+        HandoverEndpoints handover = new HandoverEndpoints(control, parts.transfer(), () -> config);
+        routes.guarded("POST", "handover", handover::offer)
+                .guarded("POST", "handover-wal", handover::wal);
         server = new UndertowServer(routes, () -> config, limits);
     }
 

@@ -13,6 +13,7 @@ import io.matriarch.engine.plugin.DcsProviders;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.PeerProbe;
+import io.matriarch.engine.rest.WalTransfer;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.lifecycle.StartupGuard;
@@ -212,14 +213,15 @@ public final class MemberProcess {
             Backend backend,
             Poolers poolers)
             throws StartFailure {
-        LocalConfig config = local.config();
         NameCheckedDcs dcs = backend.dcs();
         ClusterStore store = backend.store();
         StoreLanes lanes =
-                resources.add(new StoreLanes(dcs, config.scope(), decision, store::changed));
+                resources.add(
+                        new StoreLanes(dcs, local.config().scope(), decision, store::changed));
         MemberMetrics metrics = new MemberMetrics(decision, lanes);
         metrics.guardian(postgres::guardianProtects);
-        PeerProbe peers = new PeerProbe(decision, clients::forCluster);
+        WalTransfer transfer = walTransfer(postgres);
+        PeerProbe peers = new PeerProbe(decision, clients::forCluster, transfer::offer);
         GatedDcs gate = new GatedDcs(metrics.store());
         HaMember member =
                 new HaMember(
@@ -237,7 +239,7 @@ public final class MemberProcess {
                 resources.add(
                         postgres.procedures()
                                 .backupMonitor(member::report, () -> local.config().restore()));
-        poolers.configure(config.poolers());
+        poolers.configure(local.config().poolers());
         member.usePoolers(poolers, poolers);
         UpgradeService upgrade =
                 new UpgradeService(
@@ -265,6 +267,7 @@ public final class MemberProcess {
                                 store,
                                 peers::ask,
                                 clients::forDiagnostics,
+                                transfer,
                                 postgres::problems,
                                 new DaemonChecks(postgres, backups, clients::forDiagnostics),
                                 this::reload,
@@ -275,6 +278,19 @@ public final class MemberProcess {
         rest.serve(resources.add(upgrade), resources.add(restore));
         start(new Running(member, rest, poolers, backups, backend), gate, postgres, decision);
         return awaitEnd(member, postgres, dcs);
+    }
+
+    private WalTransfer walTransfer(LocalPostgres postgres) {
+        WalTransfer transfer =
+                new WalTransfer(
+                        local.config().scope().name(),
+                        local.config().name(),
+                        () -> effective.get().postgresql(),
+                        clients::forCluster,
+                        postgres.handoverWal());
+        postgres.handoverWal().fetchFrom(transfer::source);
+        CompletableFuture.runAsync(WalTransfer::warmUp);
+        return transfer;
     }
 
     private void start(

@@ -13,6 +13,7 @@ import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.rest.WalTransfer;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsListener;
@@ -100,6 +101,10 @@ final class Api implements AutoCloseable {
     }
 
     Api(RestApiConfig config, Limits limits) throws IOException {
+        this(config, limits, Transfers.of("pg1", Transfers.PASSWORD));
+    }
+
+    Api(RestApiConfig config, Limits limits, WalTransfer transfer) throws IOException {
         memory = MemoryStore.onRealClock(alarms);
         dcs =
                 new MemoryDcsProvider(memory)
@@ -121,6 +126,7 @@ final class Api implements AutoCloseable {
                                 store,
                                 (asked, budget) -> CompletableFuture.completedFuture(peer),
                                 () -> MEMBER_CLIENT,
+                                transfer,
                                 (before, after) ->
                                         after.toString().contains("8gb")
                                                 ? List.of("work_mem is refused: no")

@@ -46,6 +46,7 @@ final class FakeMember implements MemberControl {
     volatile Runnable onWake = () -> {};
     final FakeInsight insight = new FakeInsight();
     volatile CompletableFuture<Reply> restart = new CompletableFuture<>();
+    final CompletableFuture<Reply> fetch = new CompletableFuture<>();
     volatile Reply schedule = new Reply(202, "Restart scheduled");
     volatile boolean restartPlanned;
     volatile FailsafeReport failsafeReport = FailsafeReport.OFF;
@@ -206,8 +207,8 @@ final class FakeMember implements MemberControl {
 
     @Override
     public CompletionStage<Reply> fetchWal(WalOffer offer) {
-        return CompletableFuture.completedFuture(
-                new Reply(200, "fetched WAL up to " + offer.end().end()));
+        asked.add("fetch WAL");
+        return fetch;
     }
 
     @Override

@@ -4,20 +4,22 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
-/** Reads a response body as UTF-8, and fails as soon as it exceeds a limit. */
+/** Reads a response body as text, and fails as soon as it exceeds a limit. */
 final class LimitedBody implements HttpResponse.BodySubscriber<String> {
     private final int maxBytes;
+    private final Charset charset;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final CompletableFuture<String> text = new CompletableFuture<>();
     private Flow.Subscription subscription;
 
-    LimitedBody(int maxBytes) {
+    LimitedBody(int maxBytes, Charset charset) {
+        this.charset = charset;
         this.maxBytes = maxBytes;
     }
 
@@ -56,6 +58,6 @@ final class LimitedBody implements HttpResponse.BodySubscriber<String> {
 
     @Override
     public void onComplete() {
-        text.complete(bytes.toString(StandardCharsets.UTF_8));
+        text.complete(bytes.toString(charset));
     }
 }

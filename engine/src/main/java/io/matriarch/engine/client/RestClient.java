@@ -238,7 +238,12 @@ public final class RestClient implements MemberApi {
     private CompletableFuture<HttpResponse<String>> begin(
             ApiAddress to, String path, Exchange exchange, Function<URI, HttpRequest> request) {
         int maxResponseBytes = operator ? MAX_RESPONSE_BYTES : InputLimits.MAX_BYTES;
-        HttpResponse.BodyHandler<String> text = response -> new LimitedBody(maxResponseBytes);
+        HttpResponse.BodyHandler<String> text =
+                response ->
+                        new LimitedBody(
+                                maxResponseBytes,
+                                RestResponse.charset(
+                                        response.headers().firstValue("Content-Type")));
         String host = to.place().asciiHost();
         // The daemon waits neither for DNS nor for TLS to be set up.
         if (HostResolver.isAddress(host) && (!isTls(to) || tlsClients.containsKey(ANY))) {

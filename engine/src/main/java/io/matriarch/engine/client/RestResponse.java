@@ -2,6 +2,8 @@ package io.matriarch.engine.client;
 
 import io.matriarch.engine.api.DocumentCodec;
 import io.matriarch.engine.codec.Json;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,12 +15,26 @@ import java.util.Optional;
  * @param headers the first value of each header, by its name in lower case
  */
 public record RestResponse(int status, String body, Map<String, String> headers) {
+    /** A body of this content type has one character for each byte. */
+    public static final String BINARY = "application/octet-stream";
+
     public RestResponse(int status, String body) {
         this(status, body, Map.of());
     }
 
     public Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name.toLowerCase(Locale.ROOT)));
+    }
+
+    /** The charset between the body and its bytes. */
+    public static Charset charset(Optional<String> contentType) {
+        return contentType.equals(Optional.of(BINARY))
+                ? StandardCharsets.ISO_8859_1
+                : StandardCharsets.UTF_8;
+    }
+
+    public byte[] bytes() {
+        return body.getBytes(charset(header("Content-Type")));
     }
 
     /** The body for printing. An HTML or empty body becomes one line of plain text. */

@@ -39,14 +39,31 @@ public final class PeerProbe implements PeerPort {
 
     private final Scheduler scheduler;
     private final Supplier<RestClient> client;
+    private final Offers offers;
     private final Set<String> told = ConcurrentHashMap.newKeySet();
+
+    /** See {@link WalTransfer#offer}. */
+    public interface Offers {
+        CompletableFuture<Optional<String>> offer(Member standby, WalOffer offer, Duration budget);
+    }
+
+    /** A probe that offers no WAL. */
+    public PeerProbe(Scheduler scheduler, Supplier<RestClient> client) {
+        this(
+                scheduler,
+                client,
+                (standby, offer, budget) ->
+                        CompletableFuture.completedFuture(
+                                Optional.of("this client does not send WAL")));
+    }
 
     /**
      * @param client asked for anew for each probe, because a reload may replace it
      */
-    public PeerProbe(Scheduler scheduler, Supplier<RestClient> client) {
+    public PeerProbe(Scheduler scheduler, Supplier<RestClient> client, Offers offers) {
         this.scheduler = scheduler;
         this.client = client;
+        this.offers = offers;
         // The first use of the codec takes about 0.1 s, which must not delay an election.
         CompletableFuture.runAsync(() -> status(new RestResponse(OK, WARM_UP_STATUS)));
     }
@@ -59,7 +76,8 @@ public final class PeerProbe implements PeerPort {
     @Override
     public void offerWal(
             Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
-        scheduler.execute(() -> to.accept(Optional.of("this daemon cannot send WAL")));
+        offers.offer(standby, offer, budget)
+                .thenAccept(failure -> scheduler.execute(() -> to.accept(failure)));
     }
 
     @Override

@@ -1,7 +1,11 @@
 package io.matriarch.postgres.replication;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.WalPosition;
+import io.matriarch.engine.port.WalSource;
 import io.matriarch.postgres.conf.ArchiveCommand;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
@@ -10,14 +14,11 @@ import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.postgres.wal.WalDirectory.Timeline;
 import io.matriarch.postgres.wal.WalReader;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -31,12 +32,10 @@ import java.util.function.Supplier;
  * temporary names, over several calls if necessary, and are verified before they are installed.
  */
 final class WalDownload {
-    /** The rewind role has the right to call this variant. */
-    private static final String READ =
-            "SELECT pg_catalog.pg_read_binary_file(?::text, ?::bigint, ?::bigint, true)";
+    private static final int CHUNK = WalSource.MAX_BYTES;
 
-    /** The smallest segment size, so it divides every segment. */
-    private static final int CHUNK = 1 << 20;
+    /** So much local WAL is downloaded again, to check that both servers have the same. */
+    private static final int OVERLAP = 8192;
 
     private final Supplier<Installation> installation;
     private final MemberFiles memberFiles;
@@ -54,10 +53,10 @@ final class WalDownload {
     WalDownload(
             Supplier<Installation> installation,
             MemberFiles memberFiles,
-            Connection source,
+            WalSource source,
             WalPosition from,
             WalPosition target)
-            throws IOException, SQLException {
+            throws IOException {
         this.installation = installation;
         this.memberFiles = memberFiles;
         this.from = from;
@@ -72,13 +71,13 @@ final class WalDownload {
         }
     }
 
-    private Timeline downloadHistory(Connection source) throws IOException, SQLException {
+    private Timeline downloadHistory(WalSource source) throws IOException {
         int newest = target.branch().timeline();
         String text = "";
         // Recovery finds the newest timeline only if no number before it is missing.
         for (int number = from.branch().timeline() + 1; number <= newest; number++) {
             String name = HistoryFile.name(number);
-            Files.write(temporary(name), read(source, name, 0, CHUNK));
+            Files.write(temporary(name), source.read(name, 0, CHUNK));
             historyFiles.add(name);
             text = HistoryFile.text(temporary(name));
         }
@@ -93,56 +92,49 @@ final class WalDownload {
                 && historyFiles.stream().map(this::temporary).allMatch(Files::exists);
     }
 
+    /** Takes the start of the first segment from the local file. Call it before the download. */
+    void skipLocalWal() throws IOException {
+        String first = segments.keySet().iterator().next();
+        long length = from.end().bytes() % directory.segmentSize() - OVERLAP;
+        if (length > 0) {
+            try (FileChannel out = FileChannel.open(temporary(first), CREATE, WRITE)) {
+                copy(installed(first), 0, length, out);
+            }
+        }
+    }
+
     /**
      * Continues the download. It transfers at least one chunk.
      *
      * @return whether all segments are complete
      */
-    boolean download(Connection source, BooleanSupplier mayContinue)
-            throws IOException, SQLException {
+    boolean download(WalSource source, BooleanSupplier mayContinue) throws IOException {
         boolean first = true;
         for (Map.Entry<String, Long> segment : segments.entrySet()) {
-            Path file = temporary(segment.getKey());
-            long offset = Files.exists(file) ? Files.size(file) : 0;
-            try (OutputStream out =
-                    Files.newOutputStream(
-                            file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-                for (; offset < directory.segmentSize(); offset += CHUNK) {
-                    int length = (int) Math.max(0, Math.min(CHUNK, segment.getValue() - offset));
-                    if (length > 0 && !first && !mayContinue.getAsBoolean()) {
+            try (RandomAccessFile file =
+                    new RandomAccessFile(temporary(segment.getKey()).toFile(), "rw")) {
+                for (long offset = file.length(); offset < segment.getValue(); offset += CHUNK) {
+                    if (!first && !mayContinue.getAsBoolean()) {
                         return false;
                     }
-                    byte[] bytes =
-                            length > 0
-                                    ? read(source, segment.getKey(), offset, length)
-                                    : new byte[0];
-                    out.write(bytes);
-                    out.write(new byte[CHUNK - bytes.length]);
+                    int length = (int) Math.min(CHUNK, segment.getValue() - offset);
+                    file.seek(offset);
+                    file.write(source.read(segment.getKey(), offset, length));
                     first = false;
                 }
+                // The rest is a hole, which reads as zeros and takes no time to write.
+                file.setLength(directory.segmentSize());
             }
         }
         return true;
     }
 
-    private static byte[] read(Connection source, String name, long offset, int length)
-            throws IOException, SQLException {
-        try (PreparedStatement statement = source.prepareStatement(READ)) {
-            statement.setString(1, "pg_wal/" + name);
-            statement.setLong(2, offset);
-            statement.setLong(3, length);
-            try (ResultSet row = statement.executeQuery()) {
-                byte[] bytes = row.next() ? row.getBytes(1) : null;
-                if (bytes == null) {
-                    throw new IOException("it has no file pg_wal/" + name);
-                }
-                return bytes;
-            }
-        }
-    }
-
-    /** Checks that valid records lead from the replayed WAL to the target. */
-    void verify(Lsn replayed) throws IOException {
+    /**
+     * Checks that valid records lead from the replayed WAL to the target.
+     *
+     * @return the end of the last complete record
+     */
+    Lsn verify(Lsn replayed) throws IOException {
         WalReader.End end;
         try (WalReader reader =
                 new WalReader(
@@ -160,6 +152,7 @@ final class WalDownload {
                 && !isInstalled(first, from.end().bytes() % directory.segmentSize())) {
             throw new IOException("its segment " + first + " differs from the local one");
         }
+        return end.valid();
     }
 
     /**
@@ -178,6 +171,65 @@ final class WalDownload {
                 markReceived(name);
                 installation.get().files().moveDurably(temporary(name), installed(name));
             }
+        }
+    }
+
+    /**
+     * Adds the WAL to the local segments, and syncs them. It replaces no file, and writes only
+     * bytes that a WAL receiver would write too, so one may run. Only for WAL of one timeline.
+     */
+    void append() throws IOException {
+        List<String> names = new ArrayList<>(segments.keySet());
+        // Recovery reaches the later segments only through the first.
+        Collections.reverse(names);
+        for (String name : names) {
+            long length = segments.get(name);
+            if (Files.exists(installed(name)) || !link(name)) {
+                long offset = Math.max(0, from.end().bytes() - directory.startOf(name));
+                try (FileChannel out = FileChannel.open(installed(name), WRITE)) {
+                    copy(temporary(name), offset, length, out);
+                    out.force(false);
+                }
+            }
+        }
+        for (String name : segments.keySet()) {
+            if (segments.get(name) == directory.segmentSize()) {
+                markComplete(name);
+            }
+        }
+    }
+
+    /** False if PostgreSQL has just created the segment. */
+    private boolean link(String name) throws IOException {
+        try {
+            installation.get().files().linkDurably(temporary(name), installed(name));
+            return true;
+        } catch (FileAlreadyExistsException e) {
+            return false;
+        }
+    }
+
+    /** Copies the bytes between two offsets to the same offsets. */
+    private static void copy(Path file, long start, long end, FileChannel out) throws IOException {
+        try (FileChannel in = FileChannel.open(file)) {
+            if (in.size() < end) {
+                throw new IOException("file \"" + file + "\" is too short");
+            }
+            out.position(start);
+            while (out.position() < end) {
+                in.transferTo(out.position(), end - out.position(), out);
+            }
+        }
+    }
+
+    /** As a WAL receiver does. An incomplete segment gets no status, so it is not archived. */
+    private void markComplete(String name) throws IOException {
+        boolean archives = ArchiveCommand.runsOnStandbys(installation.get().config().parameters());
+        if (!Files.exists(WalDirectory.status(installed(name), "done"))) {
+            installation
+                    .get()
+                    .files()
+                    .write(WalDirectory.status(installed(name), archives ? "ready" : "done"), "");
         }
     }
 

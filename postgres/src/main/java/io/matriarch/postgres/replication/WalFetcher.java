@@ -7,6 +7,7 @@ import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.engine.port.WalSource;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
@@ -15,6 +16,8 @@ import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,6 +37,10 @@ import org.slf4j.LoggerFactory;
 public final class WalFetcher {
     private static final Logger log = LoggerFactory.getLogger(WalFetcher.class);
     private static final Duration STEP = Duration.ofSeconds(2);
+
+    /** The rewind role has the right to call this variant. */
+    private static final String READ =
+            "SELECT pg_catalog.pg_read_binary_file(?::text, ?::bigint, ?::bigint, true)";
 
     private final Supplier<Installation> installation;
     private final MemberFiles memberFiles;
@@ -149,16 +156,16 @@ public final class WalFetcher {
             return "cannot copy WAL, because the local WAL continues past the switchpoint";
         }
         try (Connection connection = connect(source.connUrl().orElseThrow())) {
+            WalSource files = (name, offset, length) -> read(connection, name, offset, length);
             if (download.filter(begun -> begun.matches(local, target)).isEmpty()) {
                 download =
                         Optional.of(
-                                new WalDownload(
-                                        installation, memberFiles, connection, local, target));
+                                new WalDownload(installation, memberFiles, files, local, target));
             }
             long deadline = System.nanoTime() + STEP.toNanos();
             if (!download.get()
                     .download(
-                            connection,
+                            files,
                             () -> System.nanoTime() - deadline < 0 && !cancellation.cancelled())) {
                 return "copying the missing WAL segments";
             }
@@ -177,6 +184,24 @@ public final class WalFetcher {
         log.info("copied WAL from {} up to {}", source.name(), describe(target));
         await(target, cancellation);
         return "scanning the copied WAL";
+    }
+
+    private static byte[] read(Connection source, String name, long offset, int length)
+            throws IOException {
+        try (PreparedStatement statement = source.prepareStatement(READ)) {
+            statement.setString(1, "pg_wal/" + name);
+            statement.setLong(2, offset);
+            statement.setLong(3, length);
+            try (ResultSet row = statement.executeQuery()) {
+                byte[] bytes = row.next() ? row.getBytes(1) : null;
+                if (bytes == null) {
+                    throw new IOException("it has no file pg_wal/" + name);
+                }
+                return bytes;
+            }
+        } catch (SQLException e) {
+            throw new IOException(ErrorText.of(e), e);
+        }
     }
 
     /** Both roles may read files, but pg_hba.conf may admit only one of them from other hosts. */
@@ -210,7 +235,7 @@ public final class WalFetcher {
         return observer.get().flatMap(PostgresStatus::wal);
     }
 
-    private static boolean hasReached(WalPosition local, WalPosition target) {
+    static boolean hasReached(WalPosition local, WalPosition target) {
         return !target.end().after(local.end())
                 && local.branch().shareOf(target).equals(Optional.of(target.end()));
     }

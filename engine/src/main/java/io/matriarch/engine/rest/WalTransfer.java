@@ -1,0 +1,292 @@
+package io.matriarch.engine.rest;
+
+import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.client.RestResponse;
+import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.codec.TermCodec;
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.WalPosition;
+import io.matriarch.engine.port.HandoverWal;
+import io.matriarch.engine.port.MemberControl.Reply;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.WalOffer;
+import io.matriarch.engine.port.WalSource;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Both ends of the WAL transfer in a crash handover. The leader sends {@code POST /handover}, and
+ * the successor reads the WAL with {@code POST /handover-wal} before it responds. Requests and WAL
+ * carry a {@link MembershipProof}. Thread-safe.
+ */
+public final class WalTransfer {
+    /** The response header that signs the WAL. */
+    public static final String PROOF_HEADER = "Matriarch-Proof";
+
+    private static final int OK = 200;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+    private static final byte[] NO_DATA = {};
+    private static final String WRONG_PROOF =
+            "the proof of membership is wrong; scope and"
+                    + " postgresql.authentication.replication.password must be the same on all"
+                    + " members";
+
+    private final String scope;
+    private final String me;
+    private final Supplier<PostgresConfig> config;
+    private final Supplier<RestClient> client;
+    private final HandoverWal wal;
+
+    /** The open offers of this member, by nonce. */
+    private final Map<String, Sent> sent = new ConcurrentHashMap<>();
+
+    /** The offers that this member has not responded to yet. */
+    private final Map<WalOffer, MembershipProof> received = new ConcurrentHashMap<>();
+
+    private record Sent(MembershipProof proof, WalPosition end) {}
+
+    /** A part of a segment, and the value of {@link #PROOF_HEADER}. */
+    public record Chunk(byte[] bytes, String proof) {}
+
+    /** A request is refused. The message is for the operator. */
+    public static final class Refusal extends Exception {
+        private static final long serialVersionUID = 1;
+        private final int status;
+
+        private Refusal(int status, String reason) {
+            super(reason);
+            this.status = status;
+        }
+
+        public Reply reply() {
+            return new Reply(status, getMessage());
+        }
+    }
+
+    /**
+     * @param me the name of this member
+     */
+    public WalTransfer(
+            String scope,
+            String me,
+            Supplier<PostgresConfig> config,
+            Supplier<RestClient> client,
+            HandoverWal wal) {
+        this.scope = scope;
+        this.me = me;
+        this.config = config;
+        this.client = client;
+        this.wal = wal;
+    }
+
+    /** Loads the cryptography providers, which takes too long for the HA loop or an outage. */
+    public static void warmUp() {
+        new MembershipProof("warm-up", "", UUID.randomUUID().toString()).sign(List.of(), NO_DATA);
+    }
+
+    /**
+     * On the leader: serves the WAL until the standby responds or the time is up. Does not block.
+     *
+     * @return empty if the standby has the WAL, and otherwise the reason
+     */
+    public CompletableFuture<Optional<String>> offer(
+            Member standby, WalOffer offer, Duration budget) {
+        String nonce = UUID.randomUUID().toString();
+        MembershipProof proof;
+        try {
+            proof = proof(nonce);
+        } catch (Refusal e) {
+            return CompletableFuture.completedFuture(Optional.of(e.getMessage()));
+        }
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("leader", offer.leader());
+        TermCodec.putWal(body, offer.end());
+        body.put("nonce", nonce);
+        body.put("proof", proof.sign(offerFields(offer, standby.name()), NO_DATA));
+        String url = standby.apiUrl().orElse("");
+        sent.put(nonce, new Sent(proof, offer.end()));
+        return client.get()
+                .sendAsync("POST", url, "/handover", Optional.of(Json.compact(body)), budget)
+                .handle(
+                        (response, failure) -> {
+                            sent.remove(nonce);
+                            return failure == null
+                                    ? failure(response)
+                                    : Optional.of(describe(failure));
+                        });
+    }
+
+    private static Optional<String> failure(RestResponse response) {
+        return switch (response.status()) {
+            case OK -> Optional.empty();
+            case 501 -> Optional.of("its daemon does not support the crash handover");
+            case 503 -> Optional.of(firstLine(response));
+            default -> Optional.of(describe(response));
+        };
+    }
+
+    /**
+     * On the successor: handles {@code POST /handover}.
+     *
+     * @param fetch completes when the fetch has ended
+     */
+    public CompletionStage<Reply> accept(
+            Map<String, Object> body, Function<WalOffer, CompletionStage<Reply>> fetch)
+            throws Refusal {
+        Fields fields = new Fields(body);
+        Optional<WalOffer> parsed =
+                fields.text("leader")
+                        .flatMap(name -> TermCodec.wal(fields).map(end -> new WalOffer(name, end)));
+        if (parsed.isEmpty() || fields.text("nonce").isEmpty()) {
+            throw new Refusal(400, "leader, wal_branch, wal_end and nonce are required");
+        }
+        WalOffer offer = parsed.get();
+        MembershipProof proof = proof(fields.required("nonce"));
+        if (!proof.verifies(fields.text("proof"), offerFields(offer, me), NO_DATA)) {
+            throw new Refusal(403, WRONG_PROOF);
+        }
+        if (received.putIfAbsent(offer, proof) != null) {
+            throw new Refusal(503, "it is already fetching WAL");
+        }
+        return fetch.apply(offer).whenComplete((reply, failure) -> received.remove(offer));
+    }
+
+    /** On the leader: handles {@code POST /handover-wal}. Reads the disk. */
+    public Chunk read(Map<String, Object> body) throws Refusal {
+        Fields fields = new Fields(body);
+        Sent offer =
+                fields.text("nonce")
+                        .map(sent::get)
+                        .orElseThrow(() -> new Refusal(409, "no such WAL offer is open"));
+        String segment = fields.text("segment").orElse("");
+        long offset = fields.number("offset").orElse(-1L);
+        int length = fields.integer("length");
+        List<Object> request = List.of("read", segment, offset, length);
+        if (!offer.proof().verifies(fields.text("proof"), request, NO_DATA)) {
+            throw new Refusal(403, WRONG_PROOF);
+        }
+        try {
+            byte[] bytes = wal.read(offer.end(), segment, offset, length);
+            return new Chunk(bytes, offer.proof().sign(List.of("wal", segment, offset), bytes));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(400, e.getMessage());
+        } catch (IOException e) {
+            throw new Refusal(503, "could not read WAL: " + ErrorText.of(e));
+        }
+    }
+
+    /** On the successor: reads from the address in the leader's member key. */
+    public Optional<WalSource> source(PostgresAction.FetchOfferedWal action) {
+        Member leader = action.leader();
+        return Optional.ofNullable(received.get(new WalOffer(leader.name(), action.end())))
+                .map(proof -> new LeaderSource(leader.name(), leader.apiUrl().orElse(""), proof));
+    }
+
+    /** Refuses a REST API without TLS if the configuration encrypts replication. */
+    public void checkClearText() throws Refusal {
+        PostgresConfig postgresql = config.get();
+        Set<String> encrypting = Set.of("require", "verify-ca", "verify-full");
+        boolean required =
+                Set.of("sslmode", "gssencmode").stream()
+                        .flatMap(key -> postgresql.replication().get(key).stream())
+                        .anyMatch(encrypting::contains);
+        if (required || Words.on(postgresql.parameters().get("ssl"))) {
+            throw new Refusal(
+                    403,
+                    "replication is encrypted, but the REST API of %s is not; set restapi.certfile"
+                            .formatted(me));
+        }
+    }
+
+    private MembershipProof proof(String nonce) throws Refusal {
+        Optional<String> password =
+                config.get().replication().password().filter(it -> !it.isEmpty());
+        if (password.isEmpty()) {
+            throw new Refusal(
+                    403,
+                    me
+                            + " has no secret that proves membership; set the same"
+                            + " postgresql.authentication.replication.password on all members");
+        }
+        return new MembershipProof(password.get(), scope, nonce);
+    }
+
+    private static List<Object> offerFields(WalOffer offer, String successor) {
+        Map<String, Object> end = new LinkedHashMap<>();
+        TermCodec.putWal(end, offer.end());
+        return List.of("offer", offer.leader(), successor, end);
+    }
+
+    private static String describe(Throwable failure) {
+        return ErrorText.of(failure instanceof CompletionException ? failure.getCause() : failure);
+    }
+
+    private static String describe(RestResponse response) {
+        return "HTTP status " + response.status() + ": " + firstLine(response);
+    }
+
+    private static String firstLine(RestResponse response) {
+        return response.text().lines().findFirst().orElse("");
+    }
+
+    private final class LeaderSource implements WalSource {
+        private final String leader;
+        private final String url;
+        private final MembershipProof proof;
+
+        LeaderSource(String leader, String url, MembershipProof proof) {
+            this.leader = leader;
+            this.url = url;
+            this.proof = proof;
+        }
+
+        @Override
+        public boolean isClearText() {
+            return !url.toLowerCase(Locale.ROOT).startsWith("https://");
+        }
+
+        @Override
+        public byte[] read(String name, long offset, int length) throws IOException {
+            Map<String, Object> body = new LinkedHashMap<>();
+            body.put("nonce", proof.nonce());
+            body.put("segment", name);
+            body.put("offset", offset);
+            body.put("length", length);
+            body.put("proof", proof.sign(List.of("read", name, offset, length), NO_DATA));
+            RestResponse response;
+            try {
+                response =
+                        client.get().post(url, "/handover-wal", Json.compact(body), READ_TIMEOUT);
+            } catch (NoResponseException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+            if (response.status() != OK) {
+                throw new IOException(leader + " responded with " + describe(response));
+            }
+            byte[] bytes = response.bytes();
+            List<Object> fields = List.of("wal", name, offset);
+            if (!proof.verifies(response.header(PROOF_HEADER), fields, bytes)) {
+                throw new IOException("the WAL from " + url + " has a wrong proof of membership");
+            }
+            return bytes;
+        }
+    }
+}
