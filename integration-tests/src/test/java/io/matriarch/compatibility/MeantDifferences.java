@@ -121,6 +121,11 @@ final class MeantDifferences {
                             "checks a [restore](backups.md), and reports its progress"),
                     added(
                             Section.REST,
+                            "POST /handover(-wal)?",
+                            ANY,
+                            "transfers WAL in a [crash handover](crash-handover.md)"),
+                    added(
+                            Section.REST,
                             "POST /config-check",
                             ANY,
                             "validates a dynamic configuration without storing it"),

@@ -175,7 +175,9 @@ final class Stages {
                         "/settings-check",
                         "/poolers",
                         "/upgrade",
-                        "/restore")) {
+                        "/restore",
+                        "/handover",
+                        "/handover-wal")) {
             sights.add(RestSights.order("node2", "POST", path, "{\"type\":\"none\"}"));
         }
         for (String path : List.of("/problems", "/overview", "/ui")) {
