@@ -916,6 +916,61 @@ paths:
         '503':
           description: The daemon is starting or shutting down.
           content: {text/html: {schema: {type: string}}}
+  /handover:
+    post:
+      operationId: offerWal
+      tags: [member]
+      summary: Ask a standby to fetch the last WAL of the crashed leader. Only members send this request, and its fields may change between releases.
+      security: [{}, {basicAuth: []}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, additionalProperties: true}}}
+      responses:
+        '200':
+          description: The standby has the WAL on disk.
+          content: {text/html: {schema: {type: string}}}
+        '400':
+          description: A field is missing, or the body is not a JSON object.
+          content: {text/html: {schema: {type: string}}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403':
+          description: Access is denied, the proof of membership is wrong, or the configuration does not allow a WAL transfer. The body gives the reason.
+          content: {text/html: {schema: {type: string}}}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503':
+          description: The standby could not fetch the WAL. The body gives the reason.
+          content: {text/html: {schema: {type: string}}}
+  /handover-wal:
+    post:
+      operationId: readOfferedWal
+      tags: [member]
+      summary: Read at most 512 kB of the WAL that the crashed leader offers. Only members send this request, and its fields may change between releases.
+      security: [{}, {basicAuth: []}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, additionalProperties: true}}}
+      responses:
+        '200':
+          description: An encrypted part of a WAL segment.
+          content: {application/octet-stream: {schema: {type: string}}}
+        '400':
+          description: The offer does not include these bytes, or the body is not a JSON object.
+          content: {text/html: {schema: {type: string}}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403':
+          description: Access is denied, the proof of membership is wrong, or the configuration does not allow a WAL transfer. The body gives the reason.
+          content: {text/html: {schema: {type: string}}}
+        '409':
+          description: The offer has ended, or does not exist.
+          content: {text/html: {schema: {type: string}}}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503':
+          description: The segment could not be read.
+          content: {text/html: {schema: {type: string}}}
   /failsafe:
     get:
       operationId: getFailsafe
@@ -1160,6 +1215,7 @@ components:
         diverged: {type: boolean, description: The member's WAL is not on the current branch and needs a rewind.}
         recovering: {type: boolean, description: 'PostgreSQL is starting or in crash recovery, and nothing has failed.'}
         logical_slots: {type: array, items: {type: string}, description: The logical slots from which a consumer could continue if this member led.}
+        physical_slots: {type: array, items: {type: string}, description: The physical replication slots that the member has.}
         path: {type: string, description: The namespace and scope of the cluster.}
 
     Term:

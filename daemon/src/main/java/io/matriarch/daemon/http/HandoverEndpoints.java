@@ -33,12 +33,7 @@ final class HandoverEndpoints {
     CompletionStage<Response> wal(Request request) {
         return checked(
                 request,
-                body -> {
-                    WalTransfer.Chunk chunk = transfer.read(body);
-                    return CompletableFuture.completedFuture(
-                            Response.binary(chunk.bytes())
-                                    .with(WalTransfer.PROOF_HEADER, chunk.proof()));
-                });
+                body -> CompletableFuture.completedFuture(Response.binary(transfer.read(body))));
     }
 
     private CompletionStage<Response> checked(Request request, Step step) {

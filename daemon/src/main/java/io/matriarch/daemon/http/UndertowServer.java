@@ -12,11 +12,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xnio.ChannelListener;
@@ -159,15 +162,26 @@ final class UndertowServer implements HttpServer {
                                     case "optional" -> SslClientAuthMode.REQUESTED;
                                     default -> SslClientAuthMode.NOT_REQUESTED;
                                 });
-        ciphers(config, context)
-                .ifPresent(
-                        list -> {
-                            list.ignored().forEach(UndertowServer::warn);
-                            options.setSequence(
-                                    Options.SSL_ENABLED_CIPHER_SUITES,
-                                    list.suites().toArray(String[]::new));
-                        });
+        Optional<CipherList> configured = ciphers(config, context);
+        configured.ifPresent(list -> list.ignored().forEach(UndertowServer::warn));
+        options.setSequence(
+                Options.SSL_ENABLED_CIPHER_SUITES,
+                configured
+                        .map(list -> list.suites().toArray(String[]::new))
+                        .orElseGet(() -> defaultSuites(context)));
         return options.getMap();
+    }
+
+    /**
+     * Java's suites, with ChaCha20 first. The daemon's JIT compiler does not use the CPU's AES
+     * instructions, so AES-GCM would take four times as long for the WAL of a crash handover.
+     */
+    private static String[] defaultSuites(SSLContext context) {
+        SSLEngine server = context.createSSLEngine();
+        server.setUseClientMode(false);
+        return Arrays.stream(server.getEnabledCipherSuites())
+                .sorted(Comparator.comparing(suite -> !suite.contains("CHACHA20")))
+                .toArray(String[]::new);
     }
 
     /**

@@ -57,6 +57,7 @@ final class Api implements AutoCloseable {
     final MemoryStore memory;
     final ClusterStore store;
     final RestServer server;
+    final WalTransfer transfer;
     volatile Optional<PeerStatus> peer =
             Optional.of(
                     new PeerStatus(
@@ -101,10 +102,11 @@ final class Api implements AutoCloseable {
     }
 
     Api(RestApiConfig config, Limits limits) throws IOException {
-        this(config, limits, Transfers.of("pg1", Transfers.PASSWORD));
+        this(config, limits, Transfers.of("demo", "pg1", Transfers.CONFIG, Transfers.CLIENT));
     }
 
     Api(RestApiConfig config, Limits limits, WalTransfer transfer) throws IOException {
+        this.transfer = transfer;
         memory = MemoryStore.onRealClock(alarms);
         dcs =
                 new MemoryDcsProvider(memory)

@@ -11,18 +11,18 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.Placement;
-import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.WalOffer;
 import io.matriarch.engine.port.WalSource;
 import io.matriarch.engine.rest.WalTransfer;
+import io.matriarch.engine.tls.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The WAL transfer of a crash handover between two REST servers. */
 class HandoverEndpointsTest {
@@ -39,8 +42,8 @@ class HandoverEndpointsTest {
     private static final WalPosition END = new WalPosition(Branch.FIRST, new Lsn(2 << 20));
     private static final WalOffer OFFER = new WalOffer("pg1", END);
     private static final Duration BUDGET = Duration.ofSeconds(60);
-    private static final PostgresConfig CONFIG = Transfers.config(Transfers.PASSWORD, "");
-    private static final RestClient CLIENT = client("rest");
+    private static final PostgresConfig CONFIG = Transfers.CONFIG;
+    private static final RestClient CLIENT = Transfers.CLIENT;
 
     private final List<Api> servers = new ArrayList<>();
 
@@ -98,7 +101,7 @@ class HandoverEndpointsTest {
         for (String path : List.of("/handover", "/handover-wal")) {
             assertThat(protectedApi.call("POST", path, "{\"a\":1}")).startsWith("401");
             assertThat(
-                            client("wrong")
+                            Transfers.client("wrong")
                                     .post(
                                             protectedApi.uri("/").toString(),
                                             path,
@@ -145,7 +148,7 @@ class HandoverEndpointsTest {
     void aReadNeedsProofOfMembership() throws Exception {
         Daemon leader = daemon("pg1", CONFIG);
         try (Stub standby = new Stub()) {
-            leader.transfer().offer(member("pg2", standby.url()), OFFER, BUDGET);
+            leader.transfer().offer(Transfers.member("pg2", standby.url()), OFFER, BUDGET);
             String nonce = standby.request().get("nonce").toString();
             for (Object proof : List.of("", standby.request().get("proof"))) {
                 String body =
@@ -169,7 +172,7 @@ class HandoverEndpointsTest {
         offer(Transfers.of("demo", "pg1", CONFIG, CLIENT), successor);
         try (Stub stranger = new Stub()) {
             stranger.respond();
-            WalSource source = source(successor, member("pg1", stranger.url()));
+            WalSource source = source(successor, Transfers.member("pg1", stranger.url()));
             assertThatIOException()
                     .isThrownBy(() -> source.read(SEGMENT, 0, 8))
                     .withMessageContaining("has a wrong proof of membership");
@@ -202,10 +205,55 @@ class HandoverEndpointsTest {
         }
     }
 
+    @Test
+    void clientCertificatesAreEnoughAuthentication(@TempDir Path directory) throws Exception {
+        Certificates certificates = Certificates.in(directory);
+        Api.Settings settings = certificates.settings();
+        settings.verifyClient = "optional";
+        Function<String, Optional<String>> file =
+                name -> Optional.of(certificates.file(name).toString());
+        Optional<String> none = Optional.empty();
+        CtlConfig ctl =
+                new CtlConfig(
+                        false,
+                        file.apply("ca.pem"),
+                        file.apply("client.pem"),
+                        file.apply("client.key"),
+                        none,
+                        none,
+                        none);
+        PostgresConfig encrypted = Transfers.config(Transfers.PASSWORD, "ssl: 'on'");
+        List<Daemon> daemons = new ArrayList<>();
+        for (String name : List.of("pg1", "pg2")) {
+            WalTransfer transfer = Transfers.of("demo", name, encrypted, RestClient.ofMember(ctl));
+            Api api = new Api(settings.config(), Limits.DEFAULT, transfer);
+            servers.add(api);
+            daemons.add(
+                    new Daemon(
+                            api,
+                            transfer,
+                            Transfers.member(name, "https://127.0.0.1:" + api.port())));
+        }
+
+        offer(daemons.get(0).transfer(), daemons.get(1));
+        WalSource source = source(daemons.get(1), daemons.get(0).member());
+        assertThat(source.read(SEGMENT, 0, WalSource.MAX_BYTES))
+                .isEqualTo(Transfers.bytes(0, WalSource.MAX_BYTES));
+        try (SSLSocket socket =
+                (SSLSocket)
+                        TlsContexts.client(ctl, true)
+                                .getSocketFactory()
+                                .createSocket("127.0.0.1", daemons.get(0).api().port())) {
+            assertThat(socket.getSession().getCipherSuite())
+                    .as("the fastest cipher")
+                    .contains("CHACHA20");
+        }
+    }
+
     private Daemon daemon(String name, PostgresConfig config) throws IOException {
         Api.Settings settings = new Api.Settings();
         settings.username = Optional.of("admin");
-        settings.password = Optional.of("rest");
+        settings.password = Optional.of("secret");
         WalTransfer transfer = Transfers.of("demo", name, config, CLIENT);
         Api api = new Api(settings.config(), Limits.DEFAULT, transfer);
         servers.add(api);
@@ -213,32 +261,7 @@ class HandoverEndpointsTest {
     }
 
     private static Member member(String name, Api api) {
-        return member(name, api.uri("/patroni").toString());
-    }
-
-    private static Member member(String name, String url) {
-        return new Member(
-                name,
-                Optional.empty(),
-                Optional.of(url),
-                "running",
-                Optional.empty(),
-                Optional.empty(),
-                Tags.NONE,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                1,
-                true,
-                Map.of(),
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Placement.NONE,
-                Optional.empty());
+        return Transfers.member(name, api.uri("/patroni").toString());
     }
 
     private static CompletableFuture<Optional<String>> offer(WalTransfer from, Daemon to) {
@@ -252,20 +275,7 @@ class HandoverEndpointsTest {
                 .orElseThrow();
     }
 
-    private static RestClient client(String password) {
-        Optional<String> none = Optional.empty();
-        return RestClient.ofMember(
-                new CtlConfig(
-                        false,
-                        none,
-                        none,
-                        none,
-                        none,
-                        Optional.of("admin"),
-                        Optional.of(password)));
-    }
-
-    /** A server that is no member. It responds to one request with eight bytes. */
+    /** A server that is no member. It responds with zeros. */
     private static final class Stub implements AutoCloseable {
         private final com.sun.net.httpserver.HttpServer server =
                 com.sun.net.httpserver.HttpServer.create(
@@ -283,8 +293,8 @@ class HandoverEndpointsTest {
                                                 exchange.getRequestBody().readAllBytes(),
                                                 StandardCharsets.UTF_8)));
                         mayRespond.join();
-                        exchange.sendResponseHeaders(200, 8);
-                        exchange.getResponseBody().write(new byte[8]);
+                        exchange.sendResponseHeaders(200, 36);
+                        exchange.getResponseBody().write(new byte[36]);
                         exchange.close();
                     });
             server.start();

@@ -2,19 +2,27 @@ package io.matriarch.daemon.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.matriarch.conformance.memory.MemoryGate;
+import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.LoginRejection;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PoolerStatus;
+import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.VirtualIpState;
+import io.matriarch.engine.port.WalOffer;
 import io.matriarch.engine.rest.RequestTarget;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -62,7 +70,7 @@ class OpenApiTest {
     }
 
     @Test
-    void everyOperationAndFieldMatchesRealResponses() throws IOException {
+    void everyOperationAndFieldMatchesRealResponses() throws Exception {
         api.checks.hints = List.of("WAL archiving is off.");
         api.member.backups = Optional.of(SampleStates.BACKUPS);
         api.member.virtualIp = Optional.of(new VirtualIpState("10.0.0.9", true));
@@ -77,6 +85,7 @@ class OpenApiTest {
         statusPage();
         maintenanceRun();
         procedures();
+        crashHandover();
         assertThat(succeeded).as("operations that succeeded").isEqualTo(file.operations());
         assertThat(fieldsSeen).as("fields sent or received").containsAll(file.fields());
     }
@@ -389,6 +398,30 @@ class OpenApiTest {
                     200,
                     response.headers().firstValue("content-type").orElse(""),
                     response.body());
+            succeeded.add("POST " + route);
+        }
+    }
+
+    /** Call it after {@link #procedures}, which sets the password. The member is both ends. */
+    private void crashHandover() throws Exception {
+        String url = api.uri("/").toString();
+        Member member = Transfers.member("pg1", url);
+        WalPosition end = new WalPosition(Branch.FIRST, new Lsn(8));
+        var outcome = api.transfer.offer(member, new WalOffer("pg1", end), Duration.ofMinutes(1));
+        var action = new PostgresAction.FetchOfferedWal(member, end);
+        await().until(() -> api.transfer.source(action), Optional::isPresent)
+                .orElseThrow()
+                .read("segment", 0, 8);
+        api.member.fetch.complete(new MemberControl.Reply(200, "the fetch succeeded"));
+        assertThat(outcome.join()).isEmpty();
+        for (String route : List.of("/handover", "/handover-wal")) {
+            RestResponse refusal =
+                    Transfers.CLIENT.post(url, route, "{\"a\": 1}", Duration.ofMinutes(1));
+            file.checkResponse(
+                    "POST " + route,
+                    refusal.status(),
+                    refusal.header("content-type").orElse(""),
+                    refusal.body());
             succeeded.add("POST " + route);
         }
     }

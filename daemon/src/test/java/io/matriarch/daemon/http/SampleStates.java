@@ -328,6 +328,7 @@ final class SampleStates {
                 false,
                 false,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(Set.of("backup")));
     }
 }

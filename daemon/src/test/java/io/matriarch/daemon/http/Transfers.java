@@ -1,9 +1,13 @@
 package io.matriarch.daemon.http;
 
 import io.matriarch.engine.client.RestClient;
+import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.load.ConfigLoader;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Placement;
+import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.HandoverWal;
 import io.matriarch.engine.port.PostgresAction;
@@ -16,9 +20,9 @@ import java.util.function.Function;
 
 /** Makes a {@link WalTransfer} whose segments contain {@link #bytes}. */
 final class Transfers {
-    static final String PASSWORD = "password: secret";
+    static final String PASSWORD = "password: replication";
 
-    private static final String CONFIG =
+    private static final String YAML =
             """
             scope: demo
             name: pg1
@@ -32,10 +36,47 @@ final class Transfers {
               parameters: {%s}
             """;
 
+    static final PostgresConfig CONFIG = config(PASSWORD, "");
+    static final RestClient CLIENT = client("secret");
+
     private Transfers() {}
 
-    static WalTransfer of(String member, String replication) {
-        return of("demo", member, config(replication, ""), Api.MEMBER_CLIENT);
+    static Member member(String name, String url) {
+        return new Member(
+                name,
+                Optional.empty(),
+                Optional.of(url),
+                "running",
+                Optional.empty(),
+                Optional.empty(),
+                Tags.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                1,
+                true,
+                Map.of(),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Placement.NONE,
+                Optional.empty());
+    }
+
+    static RestClient client(String password) {
+        Optional<String> none = Optional.empty();
+        return RestClient.ofMember(
+                new CtlConfig(
+                        false,
+                        none,
+                        none,
+                        none,
+                        none,
+                        Optional.of("admin"),
+                        Optional.of(password)));
     }
 
     static WalTransfer of(String scope, String member, PostgresConfig config, RestClient client) {
@@ -44,7 +85,7 @@ final class Transfers {
 
     static PostgresConfig config(String replication, String parameters) {
         Map<String, String> environment =
-                ConfigLoader.inline(CONFIG.formatted(replication, parameters));
+                ConfigLoader.inline(YAML.formatted(replication, parameters));
         return ConfigLoader.check(Optional.empty(), environment, PlugIns.NONE)
                 .config()
                 .orElseThrow()

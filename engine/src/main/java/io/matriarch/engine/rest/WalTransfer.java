@@ -17,10 +17,10 @@ import io.matriarch.engine.port.WalOffer;
 import io.matriarch.engine.port.WalSource;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,16 +34,13 @@ import java.util.function.Supplier;
 
 /**
  * Both ends of the WAL transfer in a crash handover. The leader sends {@code POST /handover}, and
- * the successor reads the WAL with {@code POST /handover-wal} before it responds. Requests and WAL
- * carry a {@link MembershipProof}. Thread-safe.
+ * the successor reads the WAL with {@code POST /handover-wal} before it responds. {@link
+ * MembershipProof} protects the requests and the WAL. Thread-safe.
  */
 public final class WalTransfer {
-    /** The response header that signs the WAL. */
-    public static final String PROOF_HEADER = "Matriarch-Proof";
-
     private static final int OK = 200;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
-    private static final byte[] NO_DATA = {};
+    private static final int WARM_UP_BYTES = 1 << 16;
     private static final String WRONG_PROOF =
             "the proof of membership is wrong; scope and"
                     + " postgresql.authentication.replication.password must be the same on all"
@@ -62,9 +59,6 @@ public final class WalTransfer {
     private final Map<WalOffer, MembershipProof> received = new ConcurrentHashMap<>();
 
     private record Sent(MembershipProof proof, WalPosition end) {}
-
-    /** A part of a segment, and the value of {@link #PROOF_HEADER}. */
-    public record Chunk(byte[] bytes, String proof) {}
 
     /** A request is refused. The message is for the operator. */
     public static final class Refusal extends Exception {
@@ -99,7 +93,8 @@ public final class WalTransfer {
 
     /** Loads the cryptography providers, which takes too long for the HA loop or an outage. */
     public static void warmUp() {
-        new MembershipProof("warm-up", "", UUID.randomUUID().toString()).sign(List.of(), NO_DATA);
+        new MembershipProof("warm-up", "", UUID.randomUUID().toString())
+                .encrypt(List.of(), new byte[WARM_UP_BYTES]);
     }
 
     /**
@@ -120,7 +115,7 @@ public final class WalTransfer {
         body.put("leader", offer.leader());
         TermCodec.putWal(body, offer.end());
         body.put("nonce", nonce);
-        body.put("proof", proof.sign(offerFields(offer, standby.name()), NO_DATA));
+        body.put("proof", proof.sign(offerFields(offer, standby.name())));
         String url = standby.apiUrl().orElse("");
         sent.put(nonce, new Sent(proof, offer.end()));
         return client.get()
@@ -160,7 +155,7 @@ public final class WalTransfer {
         }
         WalOffer offer = parsed.get();
         MembershipProof proof = proof(fields.required("nonce"));
-        if (!proof.verifies(fields.text("proof"), offerFields(offer, me), NO_DATA)) {
+        if (!proof.verifies(fields.text("proof"), offerFields(offer, me))) {
             throw new Refusal(403, WRONG_PROOF);
         }
         if (received.putIfAbsent(offer, proof) != null) {
@@ -169,8 +164,10 @@ public final class WalTransfer {
         return fetch.apply(offer).whenComplete((reply, failure) -> received.remove(offer));
     }
 
-    /** On the leader: handles {@code POST /handover-wal}. Reads the disk. */
-    public Chunk read(Map<String, Object> body) throws Refusal {
+    /**
+     * On the leader: handles {@code POST /handover-wal}. Reads the disk, and returns encrypted WAL.
+     */
+    public byte[] read(Map<String, Object> body) throws Refusal {
         Fields fields = new Fields(body);
         Sent offer =
                 fields.text("nonce")
@@ -180,12 +177,11 @@ public final class WalTransfer {
         long offset = fields.number("offset").orElse(-1L);
         int length = fields.integer("length");
         List<Object> request = List.of("read", segment, offset, length);
-        if (!offer.proof().verifies(fields.text("proof"), request, NO_DATA)) {
+        if (!offer.proof().verifies(fields.text("proof"), request)) {
             throw new Refusal(403, WRONG_PROOF);
         }
         try {
-            byte[] bytes = wal.read(offer.end(), segment, offset, length);
-            return new Chunk(bytes, offer.proof().sign(List.of("wal", segment, offset), bytes));
+            return offer.proof().encrypt(request, wal.read(offer.end(), segment, offset, length));
         } catch (IllegalArgumentException e) {
             throw new Refusal(400, e.getMessage());
         } catch (IOException e) {
@@ -200,7 +196,10 @@ public final class WalTransfer {
                 .map(proof -> new LeaderSource(leader.name(), leader.apiUrl().orElse(""), proof));
     }
 
-    /** Refuses a REST API without TLS if the configuration encrypts replication. */
+    /**
+     * Refuses a REST API without TLS if the configuration encrypts replication. A recorded proof
+     * would let an eavesdropper test guesses of the replication password.
+     */
     public void checkClearText() throws Refusal {
         PostgresConfig postgresql = config.get();
         Set<String> encrypting = Set.of("require", "verify-ca", "verify-full");
@@ -259,18 +258,14 @@ public final class WalTransfer {
         }
 
         @Override
-        public boolean isClearText() {
-            return !url.toLowerCase(Locale.ROOT).startsWith("https://");
-        }
-
-        @Override
         public byte[] read(String name, long offset, int length) throws IOException {
             Map<String, Object> body = new LinkedHashMap<>();
             body.put("nonce", proof.nonce());
             body.put("segment", name);
             body.put("offset", offset);
             body.put("length", length);
-            body.put("proof", proof.sign(List.of("read", name, offset, length), NO_DATA));
+            List<Object> request = List.of("read", name, offset, length);
+            body.put("proof", proof.sign(request));
             RestResponse response;
             try {
                 response =
@@ -281,12 +276,12 @@ public final class WalTransfer {
             if (response.status() != OK) {
                 throw new IOException(leader + " responded with " + describe(response));
             }
-            byte[] bytes = response.bytes();
-            List<Object> fields = List.of("wal", name, offset);
-            if (!proof.verifies(response.header(PROOF_HEADER), fields, bytes)) {
-                throw new IOException("the WAL from " + url + " has a wrong proof of membership");
+            try {
+                return proof.decrypt(request, response.bytes());
+            } catch (GeneralSecurityException e) {
+                throw new IOException(
+                        "the WAL from " + url + " has a wrong proof of membership", e);
             }
-            return bytes;
         }
     }
 }

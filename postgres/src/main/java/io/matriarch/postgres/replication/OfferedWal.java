@@ -12,16 +12,12 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
-import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -115,7 +111,7 @@ public final class OfferedWal implements HandoverWal {
         try {
             transfer(action, cancellation);
             return new ActionResult.Succeeded();
-        } catch (IOException | SQLException e) {
+        } catch (IOException e) {
             return cancellation.cancelled()
                     ? new ActionResult.Cancelled()
                     : new ActionResult.Failed(ErrorText.of(e));
@@ -124,8 +120,7 @@ public final class OfferedWal implements HandoverWal {
         }
     }
 
-    private void transfer(FetchOfferedWal action, Cancellation cancellation)
-            throws IOException, SQLException {
+    private void transfer(FetchOfferedWal action, Cancellation cancellation) throws IOException {
         long begun = System.nanoTime();
         WalPosition end = action.end();
         PostgresStatus status = status();
@@ -142,11 +137,6 @@ public final class OfferedWal implements HandoverWal {
         }
         WalSource source =
                 sources.apply(action).orElseThrow(() -> new IOException("the offer has ended"));
-        if (source.isClearText() && usesSsl()) {
-            throw new IOException(
-                    "PostgreSQL has ssl on, but the REST API of %s has no TLS; set restapi.certfile"
-                            .formatted(action.leader().name()));
-        }
         WalDownload download = new WalDownload(installation, memberFiles, source, local, end);
         download.skipLocalWal();
         // The archive has nothing that the leader lacks, and restore_command may hang.
@@ -172,13 +162,6 @@ public final class OfferedWal implements HandoverWal {
                     Duration.ofNanos(written - begun).toMillis(),
                     end.end(),
                     Duration.ofNanos(System.nanoTime() - written).toMillis());
-        }
-    }
-
-    /** The setting can come from a file that the daemon does not write. */
-    private boolean usesSsl() throws SQLException {
-        try (Connection server = Sql.monitor(installation.get().login())) {
-            return Sql.column(server, "SHOW ssl").equals(List.of("on"));
         }
     }
 
