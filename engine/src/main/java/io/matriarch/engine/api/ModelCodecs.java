@@ -12,8 +12,10 @@ import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.model.UpgradeFindings;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.procedure.MemberProgress;
 import java.lang.reflect.Type;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,6 +33,10 @@ final class ModelCodecs {
             return RoleChangeCodec.document(change);
         } else if (value instanceof ElectionReport report) {
             return TermCodec.values(report);
+        } else if (value instanceof WalPosition wal) {
+            Map<String, Object> values = new LinkedHashMap<>();
+            TermCodec.putWal(values, wal);
+            return values;
         } else if (value instanceof CopyProgress progress) {
             return progress.values();
         } else if (value instanceof MaintenanceRun run) {
@@ -48,6 +54,8 @@ final class ModelCodecs {
             return RoleChangeCodec.parse(new Fields(json));
         } else if (type == ElectionReport.class) {
             return TermCodec.report(new Fields(json));
+        } else if (type == WalPosition.class) {
+            return TermCodec.wal(new Fields(json));
         } else if (type == CopyProgress.class) {
             return CopyProgress.of(json);
         } else if (type == MemberProgress.class) {

@@ -9,7 +9,6 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.IvParameterSpec;
@@ -53,9 +52,8 @@ final class MembershipProof {
         return HexFormat.of().formatHex(mac("proof", fields));
     }
 
-    boolean verifies(Optional<String> proof, List<Object> fields) {
-        return MessageDigest.isEqual(
-                sign(fields).getBytes(UTF_8), proof.orElse("").getBytes(UTF_8));
+    boolean verifies(String proof, List<Object> fields) {
+        return MessageDigest.isEqual(sign(fields).getBytes(UTF_8), proof.getBytes(UTF_8));
     }
 
     /** The response to a request, which only a member can read or forge. */

@@ -1,13 +1,14 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.api.DocumentCodec;
+import io.matriarch.engine.api.HandoverDocuments;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.client.RestResponse;
-import io.matriarch.engine.codec.Fields;
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.codec.TermCodec;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.HandoverWal;
@@ -19,7 +20,6 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,8 +91,15 @@ public final class WalTransfer {
         this.wal = wal;
     }
 
-    /** Loads the cryptography providers, which takes too long for the HA loop or an outage. */
+    /** Loads the ciphers and the codecs, which takes too long for the HA loop or an outage. */
     public static void warmUp() {
+        WalPosition end = new WalPosition(Branch.FIRST, new Lsn(1));
+        for (Record request :
+                List.of(
+                        new HandoverDocuments.Offer("", end, "", ""),
+                        new HandoverDocuments.Read("", "", 0, 0, ""))) {
+            DocumentCodec.parse(request.getClass(), DocumentCodec.text(request));
+        }
         new MembershipProof("warm-up", "", UUID.randomUUID().toString())
                 .encrypt(List.of(), new byte[WARM_UP_BYTES]);
     }
@@ -111,15 +118,17 @@ public final class WalTransfer {
         } catch (Refusal e) {
             return CompletableFuture.completedFuture(Optional.of(e.getMessage()));
         }
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("leader", offer.leader());
-        TermCodec.putWal(body, offer.end());
-        body.put("nonce", nonce);
-        body.put("proof", proof.sign(offerFields(offer, standby.name())));
+        String body =
+                DocumentCodec.text(
+                        new HandoverDocuments.Offer(
+                                offer.leader(),
+                                offer.end(),
+                                nonce,
+                                proof.sign(offerFields(offer, standby.name()))));
         String url = standby.apiUrl().orElse("");
         sent.put(nonce, new Sent(proof, offer.end()));
         return client.get()
-                .sendAsync("POST", url, "/handover", Optional.of(Json.compact(body)), budget)
+                .sendAsync("POST", url, "/handover", Optional.of(body), budget)
                 .handle(
                         (response, failure) -> {
                             sent.remove(nonce);
@@ -146,16 +155,10 @@ public final class WalTransfer {
     public CompletionStage<Reply> accept(
             Map<String, Object> body, Function<WalOffer, CompletionStage<Reply>> fetch)
             throws Refusal {
-        Fields fields = new Fields(body);
-        Optional<WalOffer> parsed =
-                fields.text("leader")
-                        .flatMap(name -> TermCodec.wal(fields).map(end -> new WalOffer(name, end)));
-        if (parsed.isEmpty() || fields.text("nonce").isEmpty()) {
-            throw new Refusal(400, "leader, wal_branch, wal_end and nonce are required");
-        }
-        WalOffer offer = parsed.get();
-        MembershipProof proof = proof(fields.required("nonce"));
-        if (!proof.verifies(fields.text("proof"), offerFields(offer, me))) {
+        HandoverDocuments.Offer request = parse(HandoverDocuments.Offer.class, body);
+        WalOffer offer = new WalOffer(request.leader(), request.end());
+        MembershipProof proof = proof(request.nonce());
+        if (!proof.verifies(request.proof(), offerFields(offer, me))) {
             throw new Refusal(403, WRONG_PROOF);
         }
         if (received.putIfAbsent(offer, proof) != null) {
@@ -168,21 +171,22 @@ public final class WalTransfer {
      * On the leader: handles {@code POST /handover-wal}. Reads the disk, and returns encrypted WAL.
      */
     public byte[] read(Map<String, Object> body) throws Refusal {
-        Fields fields = new Fields(body);
-        Sent offer =
-                fields.text("nonce")
-                        .map(sent::get)
-                        .orElseThrow(() -> new Refusal(409, "no such WAL offer is open"));
-        String segment = fields.text("segment").orElse("");
-        long offset = fields.number("offset").orElse(-1L);
-        int length = fields.integer("length");
-        List<Object> request = List.of("read", segment, offset, length);
-        if (!offer.proof().verifies(fields.text("proof"), request)) {
+        HandoverDocuments.Read request = parse(HandoverDocuments.Read.class, body);
+        Sent offer = sent.get(request.nonce());
+        if (offer == null) {
+            throw new Refusal(409, "no such WAL offer is open");
+        }
+        List<Object> fields = readFields(request.segment(), request.offset(), request.length());
+        if (!offer.proof().verifies(request.proof(), fields)) {
             throw new Refusal(403, WRONG_PROOF);
         }
         try {
-            return offer.proof().encrypt(request, wal.read(offer.end(), segment, offset, length));
-        } catch (IllegalArgumentException e) {
+            int length = Math.toIntExact(request.length());
+            return offer.proof()
+                    .encrypt(
+                            fields,
+                            wal.read(offer.end(), request.segment(), request.offset(), length));
+        } catch (IllegalArgumentException | ArithmeticException e) {
             throw new Refusal(400, e.getMessage());
         } catch (IOException e) {
             throw new Refusal(503, "could not read WAL: " + ErrorText.of(e));
@@ -228,10 +232,18 @@ public final class WalTransfer {
         return new MembershipProof(password.get(), scope, nonce);
     }
 
+    private static <T extends Record> T parse(Class<T> type, Map<String, Object> body)
+            throws Refusal {
+        return DocumentCodec.read(type, body)
+                .orElseThrow(() -> new Refusal(400, "the request lacks a required field"));
+    }
+
     private static List<Object> offerFields(WalOffer offer, String successor) {
-        Map<String, Object> end = new LinkedHashMap<>();
-        TermCodec.putWal(end, offer.end());
-        return List.of("offer", offer.leader(), successor, end);
+        return List.of("offer", offer.leader(), successor, DocumentCodec.text(offer.end()));
+    }
+
+    private static List<Object> readFields(String segment, long offset, long length) {
+        return List.of("read", segment, offset, length);
     }
 
     private static String describe(Throwable failure) {
@@ -259,17 +271,14 @@ public final class WalTransfer {
 
         @Override
         public byte[] read(String name, long offset, int length) throws IOException {
-            Map<String, Object> body = new LinkedHashMap<>();
-            body.put("nonce", proof.nonce());
-            body.put("segment", name);
-            body.put("offset", offset);
-            body.put("length", length);
-            List<Object> request = List.of("read", name, offset, length);
-            body.put("proof", proof.sign(request));
+            List<Object> request = readFields(name, offset, length);
+            String body =
+                    DocumentCodec.text(
+                            new HandoverDocuments.Read(
+                                    proof.nonce(), name, offset, length, proof.sign(request)));
             RestResponse response;
             try {
-                response =
-                        client.get().post(url, "/handover-wal", Json.compact(body), READ_TIMEOUT);
+                response = client.get().post(url, "/handover-wal", body, READ_TIMEOUT);
             } catch (NoResponseException e) {
                 throw new IOException(e.getMessage(), e);
             }
