@@ -24,13 +24,13 @@ public record Step(Memory memory, List<Effect> effects, Optional<Decision> decis
         return new Step(decision.memory(), decision.effects(), Optional.of(decision));
     }
 
-    /** This step, followed by one that starts from its memory. */
+    /** This step, followed by one that starts from its memory. The later decision counts. */
     Step then(Function<Memory, Step> more) {
         Step next = more.apply(memory);
-        if (effects.isEmpty()) {
+        if (effects.isEmpty() && decision.isEmpty()) {
             return next;
         }
         List<Effect> both = Stream.concat(effects.stream(), next.effects.stream()).toList();
-        return new Step(next.memory, both, next.decision);
+        return new Step(next.memory, both, next.decision.or(() -> decision));
     }
 }
