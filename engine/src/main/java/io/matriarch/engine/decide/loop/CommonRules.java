@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 /** The rule tables that come before those of a state, in their order. */
 public enum CommonRules {
     SAFETY("in every state", s -> true, Safety.RULES),
-    CRASH_HANDOVER("while the member holds the lease", Situation::leading, CrashHandover.RULES),
+    CRASH_HANDOVER("in every state, after a crash of the primary", s -> true, CrashHandover.RULES),
     FAILED_LEADER(
             "while the member holds the lease and reaches the DCS",
             s -> s.leading() && s.view().isPresent(),

@@ -42,6 +42,9 @@ import java.util.OptionalLong;
 final class CrashHandover {
     private static final Duration POLL = Duration.ofMillis(50);
 
+    /** Short, so that writes resume soon after the DCS is back. */
+    private static final Duration DCS_RETRY = Duration.ofMillis(250);
+
     /** A recovery that is interrupted starts over, so the choice must be made early. */
     private static final Duration CHOICE_LIMIT = Duration.ofSeconds(1);
 
@@ -52,6 +55,8 @@ final class CrashHandover {
 
     // spotless:off
     static final List<Rule> RULES = List.of(
+        maybe(129, "The last leader was fenced or has crashed, and a handover would be faster than its recovery: renew or acquire the lease for that",
+            s -> !s.leading() && s.memory().crash().attempt().isEmpty() && mayHandOver(s), CrashHandover::regainLease).unlessInMaintenance(),
         rule(131, "The leader's PostgreSQL has crashed and crash_handover is on: stop its recovery if a standby can accept writes sooner",
             CrashHandover::mustChoose, CrashHandover::choose).unlessInMaintenance(),
         maybe(133, "The crash handover cannot go on: keep the lease, and recover in place",
@@ -73,10 +78,9 @@ final class CrashHandover {
     /** The memory before the rules of a cycle. */
     static CrashMemory remembered(Situation s) {
         CrashMemory memory = s.memory().crash();
-        if (s.running() && s.action().isEmpty() || s.namesOtherLeader() && !s.leading()) {
+        boolean leaseOver = !s.leading() && (s.namesOtherLeader() || !memory.isAt(Stage.RELEASED));
+        if (leaseOver || s.running() && s.action().isEmpty()) {
             memory = memory.withAttempt(Optional.empty());
-        } else if (!s.leading() && !memory.isAt(Stage.RELEASED)) {
-            memory = memory.withAttempt(memory.attempt().map(it -> it.at(Stage.DECLINED, s.now())));
         }
         if (s.namesOtherLeader()) {
             return memory.withLimitedSince(OptionalLong.empty());
@@ -111,13 +115,19 @@ final class CrashHandover {
 
     private static boolean mustChoose(Situation s) {
         CrashMemory memory = s.memory().crash();
-        return s.settings().crashHandover()
+        return s.leading()
                 && (memory.attempt().isEmpty() || memory.isAt(Stage.CHOOSING))
-                && s.local().recovery().filter(RecoveryFacts::crashed).isPresent()
-                && !s.running()
                 && s.view().isPresent()
                 && s.hasClusterData()
+                && mayHandOver(s);
+    }
+
+    private static boolean mayHandOver(Situation s) {
+        return s.settings().crashHandover()
+                && s.local().recovery().filter(RecoveryFacts::crashed).isPresent()
+                && !s.running()
                 && StandbyCluster.allowsWrites(s)
+                && s.term().isPresent()
                 && s.recorded().lastLeader().filter(s::isThisMember).isPresent()
                 && s.handover().isEmpty()
                 && !s.ordered(Order.Shutdown.class)
@@ -131,6 +141,36 @@ final class CrashHandover {
         return running.action() instanceof PostgresAction.StartStandby;
     }
 
+    /** No election backs this lease, so it never leads to a promotion by itself. */
+    private static Optional<Move> regainLease(Situation s) {
+        if (s.view().isEmpty()) {
+            return s.action()
+                    .filter(any -> s.order().isEmpty())
+                    .map(it -> it.action().title() + " in progress; DCS is not accessible")
+                    .map(message -> say(s, message).lookAgainAfter(DCS_RETRY));
+        }
+        if (!CrashReleases.mayRegainLease(s)) {
+            return Optional.empty();
+        }
+        CrashChoice choice = CrashChoices.of(s);
+        if (choice instanceof CrashChoice.Ask ask) {
+            return Optional.of(asking(s, ask));
+        }
+        if (choice instanceof CrashChoice.Recover || CrashReleases.mayAnotherMemberWrite(s)) {
+            return Optional.empty();
+        }
+        Move move = say(s, "requesting the leader lease for a crash handover").lookAgainSoon();
+        Memory unelected = s.memory().withTerms(it -> it.withElectedAfter(Optional.empty()));
+        return Optional.of(
+                s.named() ? move.renew() : move.then(new Effect.Acquire()).remembering(unelected));
+    }
+
+    private static Move asking(Situation s, CrashChoice.Ask ask) {
+        return say(s, "PostgreSQL has crashed; checking whether a standby can take over")
+                .probing(ask.check())
+                .lookAgainAfter(POLL);
+    }
+
     private static Move choose(Situation s) {
         Attempt attempt = s.memory().crash().attempt().orElse(Attempt.begin(s.now()));
         CrashChoice choice = CrashChoices.of(s);
@@ -139,10 +179,7 @@ final class CrashHandover {
         }
         if (choice instanceof CrashChoice.Ask ask
                 && s.now() - attempt.since() < CHOICE_LIMIT.toNanos()) {
-            return say(s, "PostgreSQL has crashed; checking whether a standby can take over")
-                    .remembering(with(s.memory(), attempt))
-                    .probing(ask.check())
-                    .lookAgainAfter(POLL);
+            return asking(s, ask).remembering(with(s.memory(), attempt));
         }
         String why =
                 choice instanceof CrashChoice.Recover recover

@@ -201,12 +201,16 @@ public final class Candidacy {
     }
 
     /** With asynchronous replication, only the last leader is sure to have all commits. */
+    static boolean awaitsRecoveringLeader(Situation s) {
+        return dueRequest(s).isEmpty()
+                && StandbyCluster.allowsWrites(s)
+                && !SynchronousRules.isGuarded(s)
+                && s.wasLeaseFreedWithin(s.settings().primaryStartTimeout());
+    }
+
     private Optional<Reason> recoveringLeader() {
         Duration limit = s.settings().primaryStartTimeout();
-        if (request.isPresent()
-                || !StandbyCluster.allowsWrites(s)
-                || SynchronousRules.isGuarded(s)
-                || !s.wasLeaseFreedWithin(limit)) {
+        if (!awaitsRecoveringLeader(s)) {
             return Optional.empty();
         }
         return s.recorded()

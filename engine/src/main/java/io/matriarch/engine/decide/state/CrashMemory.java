@@ -8,7 +8,8 @@ import java.util.OptionalLong;
 /**
  * The state of a crash handover, on the leader and on its successor.
  *
- * @param attempt how far the leader has come since its crash. It ends when PostgreSQL runs again.
+ * @param attempt how far the leader has come since its crash. It ends when PostgreSQL runs again,
+ *     or when the lease is lost.
  * @param limitedSince the handover that made this member the leader, or its last crash soon after
  * @param offered the request of a crashed leader that this standby has not responded to
  */
