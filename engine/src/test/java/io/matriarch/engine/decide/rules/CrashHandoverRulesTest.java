@@ -19,6 +19,8 @@ import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Records;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
@@ -258,6 +260,83 @@ class CrashHandoverRulesTest {
                                 7, 503, "it is busy, or is not a running standby of this leader"));
     }
 
+    /** One row for each rule of the handover, also for {@link EveryRuleTest}. */
+    static Stream<Arguments> rules() {
+        Situation stopped = stopped(lagging(), new ActionResult.EndOfWal(FINAL));
+        Memory sending = Decider.decide(stopped).memory();
+        Memory released =
+                Decider.decide(stopped(crashed(), new ActionResult.EndOfWal(FINAL))).memory();
+        Situation standby = Situations.member().following().ledBy("b").now();
+        Event offer = new Event.WalOffered(7, new WalOffer("b", FINAL));
+        return Stream.of(
+                arguments(129, fenced().now()),
+                arguments(131, crashed().now()),
+                arguments(133, stopped(crashed(), new ActionResult.Failed("no WAL"))),
+                arguments(135, stopped.withMemory(sending)),
+                arguments(137, stopped),
+                arguments(623, fenced().remembering(released).now()),
+                arguments(829, standby.withMemory(HaLoop.step(standby.memory(), offer).memory())));
+    }
+
+    @ParameterizedTest(name = "rule {0}")
+    @MethodSource("rules")
+    void eachStepHasItsRule(int rule, Situation s) {
+        Step cycle = HaLoop.step(s.memory(), new Event.Cycle(s, Set.of()));
+
+        assertThat(cycle.decision().map(Decision::rule)).contains(rule);
+    }
+
+    static Stream<Arguments> lostLeases() {
+        return Stream.of(
+                arguments("the others wait for it", fenced(), true),
+                arguments("the key still names it", fenced().ledBy("a"), true),
+                arguments(
+                        "a copy with its name leads",
+                        fenced().ledBy("a").key("a", "elsewhere", "other", Optional.empty()),
+                        false),
+                arguments("the DCS is empty", fenced().initialize(Optional.empty()), false),
+                arguments(
+                        "the setting is off", fenced().configured("crash_handover", false), false),
+                arguments(
+                        "synchronous mode",
+                        fenced().configured("synchronous_mode", true).published("a", 0, "b"),
+                        false),
+                arguments(
+                        "a failover is requested",
+                        fenced().requested(Optional.empty(), Optional.of("b")),
+                        false),
+                arguments("a member does not respond", fenced().silentPeer("c"), false),
+                arguments(
+                        "a member may accept writes",
+                        fenced().reporting("c", Records.with(report("c", END), "mayWrite", true)),
+                        false));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("lostLeases")
+    void aFencedLeaderRequestsTheLeaseOnlyToHandOver(String why, Situations s, boolean requests) {
+        assertThat(s.decide().message().contains("lease for a crash handover")).isEqualTo(requests);
+    }
+
+    /** The lease of the crashed leader has expired. */
+    private static Situations fenced() {
+        return Situations.member()
+                .configured("crash_handover", true)
+                .knowing(SampleTerms.term(1, "a"))
+                .reporting("b", report("b", END))
+                .reporting("c", report("c", END))
+                .local(
+                        Crashes.with(
+                                Situations.stopped(Role.DEMOTED, false, "in production"),
+                                Crashes.facts(true, 1500 * MB)));
+    }
+
+    private static Situations lagging() {
+        return crashed()
+                .reporting("b", report("b", END - MB))
+                .reporting("c", report("c", END - MB));
+    }
+
     private static Step cycleAfterOffer(Situation s, WalOffer offer) {
         Memory offered = HaLoop.step(s.memory(), new Event.WalOffered(7, offer)).memory();
         return HaLoop.step(offered, new Event.Cycle(s, Set.of()));
@@ -271,11 +350,7 @@ class CrashHandoverRulesTest {
 
     /** Both standbys lack WAL, and b has responded to the offer. */
     private static Situation answered(Optional<String> failure) {
-        Situations leader =
-                crashed()
-                        .reporting("b", report("b", END - MB))
-                        .reporting("c", report("c", END - MB));
-        Situation s = stopped(leader, new ActionResult.EndOfWal(FINAL));
+        Situation s = stopped(lagging(), new ActionResult.EndOfWal(FINAL));
         Decision sending = Decider.decide(s);
         assertThat(sending.has(Effect.OfferWal.class)).isTrue();
         Event answer = new Event.WalOfferAnswered(OFFER, failure, s.now());

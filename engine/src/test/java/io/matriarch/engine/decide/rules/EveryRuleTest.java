@@ -298,6 +298,7 @@ class EveryRuleTest {
                         HealthRulesTest.rows(),
                         FloorRulesTest.rows(),
                         LostDataTest.rows(),
+                        CrashHandoverRulesTest.rules(),
                         data(),
                         orders(),
                         stoppedOrSilent(),
