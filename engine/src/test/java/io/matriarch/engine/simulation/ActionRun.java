@@ -76,6 +76,12 @@ final class ActionRun {
             restart(restart.timeout());
         } else if (action instanceof PostgresAction.FetchWal fetch) {
             unblockReplay(Duration.ZERO, () -> fetchWal(fetch));
+        } else if (action instanceof PostgresAction.StopAtEndOfWal) {
+            node.reaches(HandoverStep.ENDING_RECOVERY);
+            later(60, this::stopAtEndOfWal);
+        } else if (action instanceof PostgresAction.FetchOfferedWal fetch) {
+            node.reaches(HandoverStep.FETCHING_WAL);
+            unblockReplay(Duration.ZERO, () -> later(150, () -> fetchOfferedWal(fetch)));
         } else if (action instanceof PostgresAction.Promote promote) {
             long usual = node.noise("slow pre_promote").chance(0.1) ? 3_000 : 250;
             later(
@@ -337,7 +343,12 @@ final class ActionRun {
 
     private void stop(PostgresAction.Stop stop) {
         if (stop.checkpointFirst()) {
-            later(1_500, () -> stopNow(stop));
+            later(
+                    1_500,
+                    () -> {
+                        server.history().flushBuffers();
+                        stopNow(stop);
+                    });
         } else {
             stopNow(stop);
         }
@@ -397,6 +408,43 @@ final class ActionRun {
         }
         server.recoverSingleUser();
         finish(SUCCEEDED);
+    }
+
+    // ---- the crash handover
+
+    /** The postmaster may have finished its recovery by now, and accept writes again. */
+    private void stopAtEndOfWal() {
+        port.stopping();
+        server.stop(StopMode.KILL, () -> {});
+        port.changed();
+        server.whenDown(
+                () ->
+                        server.hang()
+                                .afterwards(() -> lane.execute(() -> later(150, this::scanWal))));
+    }
+
+    private void scanWal() {
+        port.release();
+        if (server.tempo().failsWalScan || !server.hasData()) {
+            fail("could not read the WAL");
+        } else {
+            node.reaches(HandoverStep.AT_END_OF_WAL);
+            finish(new ActionResult.EndOfWal(server.wal()));
+        }
+    }
+
+    private void fetchOfferedWal(PostgresAction.FetchOfferedWal fetch) {
+        Optional<Node> leader = node.reachableDaemon(fetch.leader());
+        if (leader.isEmpty() || server.isStalled() || leader.get().server().isStalled()) {
+            later(3_000, () -> fail(fetch.leader().name() + " does not respond"));
+        } else if (server.tempo().failsWalTransfer
+                || leader.get().server().tempo().failsWalTransfer
+                || !server.fetchOffered(leader.get().server(), fetch.end().end().bytes())) {
+            fail("could not fetch the WAL");
+        } else {
+            node.reaches(HandoverStep.HOLDING_WAL);
+            finish(SUCCEEDED);
+        }
     }
 
     // ---- changing roles

@@ -52,6 +52,7 @@ final class Checks {
         watch(cluster, new GuardianChecks(cluster, leases));
         cluster.observe(new AgreementChecks(cluster));
         cluster.observe(new PromotionDelayCheck(cluster.world()));
+        watch(cluster, new CrashHandoverChecks(cluster, elections));
         return new Checks(splitBrain, ledger, verdicts);
     }
 

@@ -16,7 +16,9 @@ final class Clients implements Observer {
     private final LogicalConsumer consumer;
     private final Map<Node, Session> sessions = new HashMap<>();
 
-    /** The connection to one primary, which lasts until that primary stops accepting writes. */
+    /**
+     * The connection to one primary, which lasts until that primary stops or its postmaster dies.
+     */
     private static final class Session {
         private long openedAt;
         private long acknowledged;
@@ -41,7 +43,7 @@ final class Clients implements Observer {
     boolean connectIfNewPrimary(Node node) {
         Server server = node.server();
         if (server.phase() != Server.Phase.PRIMARY) {
-            if (server.phase() != Server.Phase.DRAINING) {
+            if (server.phase() != Server.Phase.DRAINING && !server.isRestartingBackends()) {
                 sessions.remove(node);
             }
             return false;

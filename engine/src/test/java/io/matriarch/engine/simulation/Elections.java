@@ -245,7 +245,7 @@ final class Elections implements Observer {
     }
 
     /** The other member's daemon runs, and this member can reach it and can know its address. */
-    private boolean responds(Node from, Node other) {
+    boolean responds(Node from, Node other) {
         return isReachable(from, other) && canKnowAddress(from, other);
     }
 

@@ -22,6 +22,7 @@ record FaultKind(
     enum Parameter {
         MEMBER,
         SECONDS,
+        MEGABYTES,
         /** A name that the step gives to a backup. */
         NEW_BACKUP,
         BACKUP,

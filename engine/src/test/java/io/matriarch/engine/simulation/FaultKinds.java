@@ -28,6 +28,7 @@ final class FaultKinds {
                         network(),
                         dcs(),
                         postgres(),
+                        crashes(),
                         replication(),
                         machines(),
                         data(),
@@ -131,6 +132,19 @@ final class FaultKinds {
                         .endedBy(c -> c.server().endHang()),
                 of("hang-disk MEMBER", c -> Faults.hang(c.node(), Hang.Kind.DISK))
                         .endedBy(c -> c.server().endHang()));
+    }
+
+    private static List<FaultKind> crashes() {
+        return List.of(
+                of("crash-backend MEMBER", c -> c.server().crashBackend()),
+                of(
+                                "write-history MEGABYTES",
+                                c -> c.faults().writeHistory(ScenarioText.megabytes(c.argument())))
+                        .endedBy(c -> c.faults().writeHistory(0)),
+                of("run-crashing-query", c -> c.faults().runCrashingQuery(true))
+                        .endedBy(c -> c.faults().runCrashingQuery(false)),
+                flag("fail-wal-transfer", (tempo, on) -> tempo.failsWalTransfer = on),
+                flag("fail-wal-scan", (tempo, on) -> tempo.failsWalScan = on));
     }
 
     private static List<FaultKind> replication() {

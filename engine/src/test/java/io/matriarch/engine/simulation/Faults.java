@@ -101,6 +101,19 @@ final class Faults {
         }
     }
 
+    void writeHistory(long megabytes) {
+        for (Node node : cluster.nodes()) {
+            node.server().history().setHistory(megabytes * WriteHistory.MEGABYTE);
+        }
+    }
+
+    void runCrashingQuery(boolean on) {
+        for (Node node : cluster.nodes()) {
+            node.server().tempo().crashingQuery = on;
+            node.server().runCrashingQuery();
+        }
+    }
+
     static void repairDcsLink(Node node) {
         node.storeLink().mend();
         node.storeReconnected();
@@ -146,6 +159,9 @@ final class Faults {
         tempo.throttled = false;
         tempo.stuck = false;
         tempo.restApiBlocked = false;
+        tempo.crashingQuery = false;
+        tempo.failsWalTransfer = false;
+        tempo.failsWalScan = false;
     }
 
     static void powerOff(Node node) {
@@ -285,6 +301,7 @@ final class Faults {
         cluster.store().set(StoreService.State.HEALTHY);
         cluster.store().commitSlowly(false);
         pause(false);
+        writeHistory(0);
         for (Node node : cluster.nodes()) {
             heal(node.server().tempo());
             cluster.fleet().stopCopyOf(node.server());

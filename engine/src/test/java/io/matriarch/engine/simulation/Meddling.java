@@ -38,6 +38,11 @@ class Meddling implements PostgresPort {
         this.action = action;
     }
 
+    /** Passes everything on, for a subclass that overrides one method. */
+    Meddling(PostgresPort port) {
+        this(port, true, UnaryOperator.identity());
+    }
+
     /** Says that the server is fenced, and leaves it alone. */
     static Cluster.Wrapping withoutFence() {
         return of(false, UnaryOperator.identity());

@@ -47,13 +47,46 @@ final class ModelPeers implements PeerPort {
         world.after(there, () -> asked(peer.get(), budget.minusNanos(there), back, to));
     }
 
-    /** A question that reaches a frozen daemon is answered when it thaws, to nobody. */
     @Override
     public void offerWal(
             Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
-        to.accept(Optional.of("it does not respond"));
+        node.reaches(HandoverStep.OFFERING_WAL);
+        AtomicBoolean told = new AtomicBoolean();
+        lane.after(budget, () -> tell(told, Optional.of("it does not respond"), to));
+        cluster.find(standby.name())
+                .filter(peer -> standby.apiUrl().filter(peer.server()::listensAt).isPresent())
+                .filter(this::reaches)
+                .ifPresent(
+                        peer ->
+                                world.after(
+                                        node.noise("WAL offer").millis(1, 15),
+                                        () -> offered(peer, offer, it -> tell(told, it, to))));
     }
 
+    private void offered(Node peer, WalOffer offer, Consumer<Optional<String>> to) {
+        Optional<MemberControl> control = peer.control();
+        if (control.isPresent()) {
+            control.get().fetchWal(offer).thenAccept(reply -> confirm(peer, reply, to));
+        } else if (!peer.isLost()) {
+            confirm(peer, new MemberControl.Reply(503, "connection refused"), to);
+        }
+    }
+
+    private void confirm(Node peer, MemberControl.Reply reply, Consumer<Optional<String>> to) {
+        if (!cluster.network().passes(peer.name(), node.name())) {
+            return;
+        }
+        lane.timer(
+                node.noise("WAL offer").millis(1, 15),
+                () -> {
+                    if (reply.status() == 200) {
+                        node.reaches(HandoverStep.CONFIRMED);
+                    }
+                    to.accept(Optional.of(reply.body()).filter(any -> reply.status() != 200));
+                });
+    }
+
+    /** A question that reaches a frozen daemon is answered when it thaws, to nobody. */
     @Override
     public void plead(
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
@@ -77,7 +110,7 @@ final class ModelPeers implements PeerPort {
         return cluster.fleet().at(apiUrl).map(Server::name).flatMap(cluster::find);
     }
 
-    private static void tell(AtomicBoolean told, Word word, Consumer<Word> to) {
+    private static <T> void tell(AtomicBoolean told, T word, Consumer<T> to) {
         if (!told.getAndSet(true)) {
             to.accept(word);
         }

@@ -18,6 +18,7 @@ import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.RecoveryFacts;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** What one daemon sees and does of its {@link Server}. */
@@ -198,8 +200,9 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public void observe(Consumer<LocalState> to) {
+        // A server in a long recovery runs no query that could be slow.
         boolean slow =
-                node.noise("query").chance(0.02)
+                node.noise("query").chance(0.02) && server.history().recoveryNanos() == 0
                         || server.tempo().slowQueries
                         || server.hang().stopsProcesses();
         long takes =
@@ -247,7 +250,24 @@ final class ModelPostgres implements PostgresPort {
                                         "a database needs a locale",
                                         "not installed"))
                         : List.of(),
-                Optional.empty());
+                recovery());
+    }
+
+    private Optional<RecoveryFacts> recovery() {
+        if (directory() != LocalState.DataDirectory.PRESENT || server.tempo().illegibleControl) {
+            return Optional.empty();
+        }
+        OptionalLong unreplayed = server.history().unreplayed();
+        boolean primary = unreplayed.isPresent() || server.phase() == Server.Phase.PRIMARY;
+        Set<String> physical = new TreeSet<>(server.slotFiles().keySet());
+        physical.removeIf(slot -> server.slotFiles().get(slot).plugin().isPresent());
+        return Optional.of(
+                new RecoveryFacts(
+                        unreplayed.isPresent(),
+                        primary ? unreplayed.orElse(server.history().history()) : 0,
+                        primary ? new Lsn(server.received()) : Lsn.ZERO,
+                        physical,
+                        server.slotStatus().usable()));
     }
 
     private LocalState.DataDirectory directory() {

@@ -49,6 +49,7 @@ final class Node {
 
     private String lastMessage = "";
     private int lastRule;
+    private Optional<HandoverStep> handoverStep = Optional.empty();
     private long reconnectedAt = NEVER;
     private long orderedAt = NEVER;
     private long ledAt = NEVER;
@@ -458,6 +459,22 @@ final class Node {
     /** A leader asks whether it may go on without the store; a dead daemon does not answer. */
     void failsafe(FailsafeQuestion question, Consumer<MemberControl.Reply> to) {
         life.filter(l -> !l.lane().isDead()).ifPresent(l -> l.member().failsafe(question, to));
+    }
+
+    /** That member, if its daemon would respond to a request of this one now. */
+    Optional<Node> reachableDaemon(Member member) {
+        return cluster.find(member.name())
+                .filter(other -> member.apiUrl().filter(other.server::listensAt).isPresent())
+                .filter(other -> other.isDaemonRunning() && !other.server.tempo().restApiBlocked)
+                .filter(other -> cluster.network().talks(name, other.name));
+    }
+
+    void reaches(HandoverStep step) {
+        handoverStep = Optional.of(step);
+    }
+
+    boolean isAt(HandoverStep step) {
+        return handoverStep.equals(Optional.of(step));
     }
 
     /** Its way to the store is not well, or a call of such a time may still hang. */

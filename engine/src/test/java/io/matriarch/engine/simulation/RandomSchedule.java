@@ -69,6 +69,7 @@ final class RandomSchedule {
         ReaderSeeds.planFaults(setup.noise(), generator, duration);
         ReachabilitySeeds.planFaults(setup.noise(), generator, duration);
         LeaseSeeds.planFaults(cluster, generator, setup.noise(), duration);
+        CrashSeeds.planFaults(cluster, generator, setup.noise(), duration);
         generator.runFor(duration);
         generator.inject(FaultKinds.END);
     }

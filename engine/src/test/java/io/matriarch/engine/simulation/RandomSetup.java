@@ -87,6 +87,7 @@ final class RandomSetup {
         if (!mixed) {
             config = ConsumerSeeds.configure(seed, config);
         }
+        config = CrashSeeds.configure(seed, config);
         if (failsafe) {
             config = config.with(Map.of("failsafe_mode", true));
         }

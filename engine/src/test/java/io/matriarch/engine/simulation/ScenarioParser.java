@@ -129,6 +129,7 @@ final class ScenarioParser {
             throw expected("\"wal-archive on\" before this step", step.toString());
         }
         step.arguments(Parameter.SECONDS).forEach(ScenarioText::seconds);
+        step.arguments(Parameter.MEGABYTES).forEach(ScenarioText::megabytes);
         ScenarioText.settings(step.arguments(Parameter.SETTINGS))
                 .forEach(ScenarioParser::requireEditable);
         backups.addAll(step.arguments(Parameter.NEW_BACKUP));

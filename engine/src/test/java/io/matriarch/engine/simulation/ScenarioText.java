@@ -32,6 +32,13 @@ final class ScenarioText {
         return Duration.parse("PT" + word);
     }
 
+    static long megabytes(String word) {
+        if (!word.matches("\\d{1,6}")) {
+            throw expected("megabytes, such as 1500", word);
+        }
+        return Long.parseLong(word);
+    }
+
     static String seconds(Duration time) {
         return BigDecimal.valueOf(time.toMillis(), 3).stripTrailingZeros().toPlainString() + "s";
     }

@@ -55,6 +55,9 @@ final class Server {
     /** The life in which it was last told to promote. */
     private long promotedIn = -1;
 
+    /** The life that began with the last crash of a backend. */
+    private long backendsCrashedIn = -1;
+
     private long withdrawals;
 
     private Optional<String> systemId = Optional.empty();
@@ -94,6 +97,7 @@ final class Server {
     private Optional<Replayed> heldUp = Optional.empty();
     private Backlog backlog = Backlog.NONE;
     private final Hang hang;
+    private final WriteHistory history;
     private int addressChanges;
     private boolean setBack;
     private boolean archivePaused;
@@ -113,6 +117,7 @@ final class Server {
         this.readers = new StandbyReaders(world, this);
         this.machine = new Machine(world);
         this.hang = new Hang(world, machine);
+        this.history = new WriteHistory(world);
     }
 
     /** See {@link World#noise}. */
@@ -160,6 +165,15 @@ final class Server {
         boolean lacksLocale;
 
         boolean restApiBlocked;
+
+        /** A backend crashes soon after the server begins to accept writes. */
+        boolean crashingQuery;
+
+        /** Its daemon can neither send nor fetch the WAL of a crash handover. */
+        boolean failsWalTransfer;
+
+        /** Its daemon cannot find the end of the WAL after a crash. */
+        boolean failsWalScan;
 
         boolean prePromoteFails;
         boolean laggingReplication;
@@ -243,6 +257,10 @@ final class Server {
 
     Hang hang() {
         return hang;
+    }
+
+    WriteHistory history() {
+        return history;
     }
 
     void beginHang(Hang.Kind kind) {
@@ -634,6 +652,9 @@ final class Server {
         copy(snapshot);
         setBack = true;
         control = snapshot.control();
+        if (control.equals("in production")) {
+            history.crashed();
+        }
         checkpoint = snapshot.checkpoint();
         rewindFailed = snapshot.damaged();
         resumeReplay();
@@ -696,6 +717,7 @@ final class Server {
         position = image.wal().position();
         longRecovery = false;
         recoversPrimary = false;
+        history.replayed();
         settledAt = world.nanos();
         control = "in archive recovery";
         checkpoint = position;
@@ -726,6 +748,7 @@ final class Server {
         slot.remove();
         slotFiles.clear();
         stalls.needsNoOldWal();
+        history.replayed();
         systemId = Optional.empty();
         bootstrapping = false;
         notedLease = OptionalLong.empty();
@@ -751,7 +774,8 @@ final class Server {
 
     /** Nanoseconds that the crash recovery which begins now takes beyond the usual time. */
     private long extraRecovery() {
-        return longRecovery ? noise("long recovery").millis(8_000, 20_000) : 0;
+        return history.recoveryNanos()
+                + (longRecovery ? noise("long recovery").millis(8_000, 20_000) : 0);
     }
 
     /** Returns how many nanoseconds it takes. */
@@ -776,6 +800,7 @@ final class Server {
     /** What single-user recovery leaves. */
     void recoverSingleUser() {
         longRecovery = false;
+        history.replayed();
         writeWithoutPromotion();
         position += CHECKPOINT_RECORD;
         checkpoint = position;
@@ -837,10 +862,13 @@ final class Server {
         fleet.settle();
         longRecovery = false;
         recoversPrimary = false;
+        boolean replayedHistory = history.recoveryNanos() > 0;
+        history.replayed();
         if (standbySignal) {
             enter(Phase.STANDBY, "PostgreSQL is up as standby");
         } else {
             writeWithoutPromotion();
+            position += replayedHistory ? CHECKPOINT_RECORD : 0;
             control = "in production";
             checkpointed = Optional.of(timeline);
             enter(Phase.PRIMARY, "PostgreSQL is up as primary");
@@ -1006,7 +1034,7 @@ final class Server {
                         ? noise("shutdown checkpoint").millis(2_000, 20_000)
                         : noise("shutdown checkpoint").millis(5, 400);
         after(
-                takes,
+                takes + history.shutdownCheckpointNanos(),
                 () -> {
                     if (life != me) {
                         return;
@@ -1039,10 +1067,53 @@ final class Server {
         }
     }
 
+    /** The postmaster of a primary ends all sessions, recovers, and accepts writes again. */
+    void crashBackend() {
+        if (phase != Phase.PRIMARY || isStalled() || bootstrapping) {
+            return;
+        }
+        fleet.settle();
+        recoversPrimary = true;
+        history.crashed();
+        control = "in crash recovery";
+        long me = ++life;
+        backendsCrashedIn = me;
+        enter(Phase.STARTING, "a backend crashed; PostgreSQL recovers");
+        fleet.lostUpstream(this);
+        after(
+                noise("restart after crash").millis(20, 300) + extraRecovery(),
+                () -> {
+                    if (life == me) {
+                        started();
+                    }
+                });
+    }
+
+    boolean isRestartingBackends() {
+        return phase == Phase.STARTING && backendsCrashedIn == life;
+    }
+
+    /** Crashes a backend soon, if clients send the query that does that. */
+    void runCrashingQuery() {
+        long me = life;
+        if (tempo.crashingQuery) {
+            after(
+                    noise("crashing query").millis(100, 3_000),
+                    () -> {
+                        if (life == me && tempo.crashingQuery) {
+                            crashBackend();
+                        }
+                    });
+        }
+    }
+
     private void down(String why) {
         fleet.settle();
         readers.serverStopped();
-        recoversPrimary |= control.equals("in production");
+        if (control.equals("in production")) {
+            recoversPrimary = true;
+            history.crashed();
+        }
         life++;
         hang.killProcesses();
         connectedAt = Optional.empty();
@@ -1062,6 +1133,7 @@ final class Server {
             stalls.needsNoOldWal();
             commits.begin(position);
             setBack = false;
+            runCrashingQuery();
         }
         phase = next;
         enteredAt = world.nanos();
@@ -1253,6 +1325,22 @@ final class Server {
             timeline = source.timeline;
             newest = Math.max(newest, timeline.number());
         }
+    }
+
+    /** Gets the WAL of a crashed leader up to this position. Returns whether it has that WAL. */
+    boolean fetchOffered(Server source, long end) {
+        fleet.settle();
+        if (phase != Phase.STANDBY
+                || !source.systemId.equals(systemId)
+                || source.position < end
+                || !source.timeline.continues(timeline, position, source.position)) {
+            return false;
+        }
+        receivedWal |= end > position;
+        position = Math.max(position, end);
+        timeline = source.timeline;
+        newest = Math.max(newest, timeline.number());
+        return true;
     }
 
     /** The stopping upstream sent everything up to its shutdown checkpoint. */

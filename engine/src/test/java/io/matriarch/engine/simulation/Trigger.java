@@ -55,6 +55,12 @@ sealed interface Trigger {
                                 "listed", When::isListed,
                                 "down", (all, node) -> isIn(node, Server.Phase.DOWN)));
 
+        static {
+            for (HandoverStep step : HandoverStep.values()) {
+                STATES.put(ClusterSetup.word(step), (all, node) -> node.isAt(step));
+            }
+        }
+
         boolean holds(Cluster cluster) {
             return STATES.get(state).test(cluster, cluster.find(member).orElseThrow());
         }
