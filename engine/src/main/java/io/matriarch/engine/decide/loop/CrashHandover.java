@@ -85,7 +85,7 @@ final class CrashHandover {
         if (s.namesOtherLeader()) {
             return memory.withLimitedSince(OptionalLong.empty());
         }
-        return CrashReleases.ofLastTerm(s).isPresent()
+        return CrashReleases.published(s).isPresent()
                 ? memory.withLimitedSince(OptionalLong.of(s.now()))
                 : memory;
     }

@@ -14,7 +14,8 @@ import java.util.Optional;
 public final class CrashReleases {
     private CrashReleases() {}
 
-    static Optional<CrashRelease> published(Situation s) {
+    /** The crash handover that no primary has followed yet, if any. */
+    public static Optional<CrashRelease> published(Situation s) {
         return s.view()
                 .or(s::lastView)
                 .flatMap(view -> view.status().crashRelease())
