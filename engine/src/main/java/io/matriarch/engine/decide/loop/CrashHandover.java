@@ -15,6 +15,7 @@ import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.rules.Rule;
 import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.decide.rules.SynchronousRules;
+import io.matriarch.engine.decide.state.Answers;
 import io.matriarch.engine.decide.state.BootstrapMemory.Initializing;
 import io.matriarch.engine.decide.state.CrashMemory;
 import io.matriarch.engine.decide.state.CrashMemory.Attempt;
@@ -24,6 +25,7 @@ import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.CrashRelease;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * A leader whose crash recovery would be long gives its last WAL to a standby, and then releases
@@ -46,9 +49,9 @@ final class CrashHandover {
     private static final Duration DCS_RETRY = Duration.ofMillis(250);
 
     /** A recovery that is interrupted starts over, so the choice must be made early. */
-    private static final Duration CHOICE_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CHOICE_LIMIT = Duration.ofSeconds(2);
 
-    private static final Duration CONFIRMATION_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CONFIRMATION_LIMIT = Duration.ofSeconds(2);
 
     /** If no member has the lease by then, the successor may have failed. */
     private static final Duration SUCCESSOR_WAIT = Duration.ofSeconds(3);
@@ -61,9 +64,8 @@ final class CrashHandover {
             CrashHandover::mustChoose, CrashHandover::choose).unlessInMaintenance(),
         maybe(133, "The crash handover cannot go on: keep the lease, and recover in place",
             CrashHandover::isUnderWay, s -> hindrance(s).map(why -> giveUp(s, why))),
-        rule(135, "The successor is fetching the last WAL of the crashed leader: wait",
-            s -> s.memory().crash().isAt(Stage.SENDING),
-            s -> say(s, "waiting until " + attempt(s).successor() + " has fetched all WAL").lookAgainSoon()),
+        rule(135, "The successor is fetching the last WAL of the crashed leader: wait as long as it responds",
+            s -> s.memory().crash().isAt(Stage.SENDING), CrashHandover::awaitFetch),
         rule(137, "The crashed leader has found the end of its WAL: send what the successor lacks, and release the lease when it has all",
             CrashHandover::isUnderWay, CrashHandover::sendOrRelease));
 
@@ -243,6 +245,20 @@ final class CrashHandover {
         return s.local().postmasterAlive()
                 || s.ordered(Order.Shutdown.class)
                 || Maintenance.leavesPostgresToOperator(s);
+    }
+
+    /** The transfer has a generous limit, so a successor that is lost must be noticed sooner. */
+    private static Move awaitFetch(Situation s) {
+        Member successor = s.member(attempt(s).successor());
+        Answers answers = new Answers(s, Answers.FRESH);
+        if (answers.fresh(successor)
+                .filter(it -> !it.pending() && it.status().isEmpty())
+                .isPresent()) {
+            return giveUp(s, successor.name() + " does not respond");
+        }
+        return say(s, "waiting until " + successor.name() + " has fetched all WAL")
+                .probing(new Check.Ask(answers.missing(Set.of(successor))))
+                .lookAgainSoon();
     }
 
     private static Move sendOrRelease(Situation s) {

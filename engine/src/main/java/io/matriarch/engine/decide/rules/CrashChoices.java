@@ -33,11 +33,11 @@ public final class CrashChoices {
     /** For this long after a handover or a repeated crash, the new leader does not hand over. */
     private static final Duration LIMITED_FOR = Duration.ofMinutes(5);
 
-    private static final Duration TRANSFER_BASE = Duration.ofSeconds(3);
+    private static final Duration TRANSFER_BASE = Duration.ofSeconds(5);
     private static final Duration TRANSFER_MOST = Duration.ofSeconds(60);
 
     /** A transfer or a replay that is slower than this has failed. */
-    private static final long TRANSFER_BYTES_PER_SECOND = 16L << 20;
+    private static final long TRANSFER_BYTES_PER_SECOND = 4L << 20;
 
     private final Situation s;
     private final RecoveryFacts facts;

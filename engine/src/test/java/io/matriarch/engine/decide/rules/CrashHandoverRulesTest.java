@@ -199,6 +199,10 @@ class CrashHandoverRulesTest {
         Memory stopped = stopped(crashed(), new ActionResult.EndOfWal(FINAL)).memory();
         return Stream.of(
                 arguments("disk full", answered(Optional.of("disk full")), true),
+                arguments(
+                        "b does not respond",
+                        lagging().remembering(sending().memory()).silentPeer("b").now(),
+                        true),
                 arguments("no WAL", stopped(crashed(), new ActionResult.Failed("no WAL")), true),
                 arguments(
                         "is pending",
@@ -348,12 +352,17 @@ class CrashHandoverRulesTest {
         return s.withMemory(HaLoop.step(leader.decide().memory(), finished).memory());
     }
 
-    /** Both standbys lack WAL, and b has responded to the offer. */
-    private static Situation answered(Optional<String> failure) {
+    /** The leader has offered its WAL to b. */
+    private static Situation sending() {
         Situation s = stopped(lagging(), new ActionResult.EndOfWal(FINAL));
-        Decision sending = Decider.decide(s);
-        assertThat(sending.has(Effect.OfferWal.class)).isTrue();
+        Decision offer = Decider.decide(s);
+        assertThat(offer.has(Effect.OfferWal.class)).isTrue();
+        return s.withMemory(offer.memory());
+    }
+
+    private static Situation answered(Optional<String> failure) {
+        Situation s = sending();
         Event answer = new Event.WalOfferAnswered(OFFER, failure, s.now());
-        return s.withMemory(HaLoop.step(sending.memory(), answer).memory());
+        return s.withMemory(HaLoop.step(s.memory(), answer).memory());
     }
 }
