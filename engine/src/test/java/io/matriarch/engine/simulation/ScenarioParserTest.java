@@ -60,7 +60,7 @@ class ScenarioParserTest {
                     member a;at 5s: restart a for 1s | 2: expected "restart MEMBER"
                     member a;at 5s: isolate b | 2: expected a member, one of a
                     member a;when b is down: pause | 2: expected a member, one of a
-                    member a;when a is sad: pause | 2: expected one of down, leader,
+                    member a;when a is sad: pause | 2: expected one of at-end-of-wal, confirmed, down,
                     member a;at 5s: pause;at 4s: pause | 3: expected 5s or later
                     member a;at 5s: restore-dcs old | 2: expected the name of an earlier backup
                     member a;at 5s: edit-config primary_start_timeout=1 | 2: expected a setting that
