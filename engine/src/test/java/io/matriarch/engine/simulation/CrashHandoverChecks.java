@@ -130,11 +130,12 @@ final class CrashHandoverChecks implements Observer, World.Watcher {
         }
     }
 
-    /** The operator's requests and a lost disk end a lease in their own ways. */
+    /** The operator's requests, and a lost or hung disk, end a lease in their own ways. */
     private boolean isUndisturbed(Attempt it) {
         Node leader = it.leader();
         return !leader.isLeaving()
                 && !leader.wasReplacedSince(it.at())
+                && !leader.server().hang().wasOnWithin(world.nanos() - it.at())
                 && !cluster.store().pausedWithin(world.nanos() - it.at())
                 && !cluster.store().followedWithin(world.nanos() - it.at())
                 && leader.isOlderThan(it.at());
