@@ -590,7 +590,8 @@ final class ActionRun {
         boolean cleanPrimary = server.control().equals("shut down");
         boolean needed =
                 cleanPrimary ? server.checkpoint() != left.get() : server.position() > left.get();
-        return new ActionResult.Divergence(needed);
+        // Reading the position advances replication, which may have reached the new timeline.
+        return new ActionResult.Divergence(needed && server.timeline() == mine);
     }
 
     private void rewind(Member leader) {
