@@ -257,7 +257,9 @@ class CrashHandoverTest {
         Node successor = awaitPrimaryAmong(cluster.others(leader));
         assertThat(cluster.awaitHealthy()).isSameAs(successor);
         assertThat(leader.logLines("handed over to " + successor.name())).isNotEmpty();
-        assertThat(Stream.of("pg_rewind", "reinitializing", "single user").filter(this::hasLogged))
+        assertThat(
+                        Stream.of("running pg_rewind", "reinitializing due to", "single user")
+                                .filter(this::hasLogged))
                 .isEmpty();
         return successor;
     }

@@ -12,9 +12,11 @@ import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -53,16 +55,23 @@ record CloneActions(
         if (!stopped.succeeded()) {
             return stopped;
         }
-        // Only a former primary has segments that no other member archives.
-        DataDirectory directory = installation.get().directory();
-        if (directory.major() > 0 && !directory.recoveryConfigured() && !directory.restoredCopy()) {
-            readyWal.archive(cancellation);
+        if (hasOwnUnarchivedWal()) {
+            readyWal.archiveUnlessStalled(cancellation);
         }
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
         }
         ActionResult created = creator.create(it.source(), it.fromLeader(), cancellation);
         return start(created, Optional.of(it.follow()), cancellation);
+    }
+
+    /** Only a former primary has any. A base backup or a rewind brings the files of its source. */
+    private boolean hasOwnUnarchivedWal() {
+        DataDirectory directory = installation.get().directory();
+        return directory.major() > 0
+                && !directory.recoveryConfigured()
+                && Files.notExists(installation.get().dataPath().resolve("backup_label"))
+                && !new HalfRewound(installation).present();
     }
 
     /** Only a reinitialization may replace existing data. */

@@ -194,6 +194,9 @@ class HandoverEndpointsTest {
                         Transfers.config(Transfers.PASSWORD + ", sslmode: require", ""))) {
             Daemon plain = daemon("pg2", encrypted);
             assertThat(offer(leader, plain).join().orElseThrow()).contains("set restapi.certfile");
+            // Without an HTTP status, because the proof is not sent.
+            assertThat(offer(plain.transfer(), daemon("pg3", CONFIG)).join().orElseThrow())
+                    .startsWith("replication is encrypted");
             assertThat(
                             CLIENT.post(
                                             plain.api().uri("/").toString(),

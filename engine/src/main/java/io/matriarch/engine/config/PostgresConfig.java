@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The {@code postgresql} section, local and dynamic merged by the rules of precedence.
@@ -198,6 +200,14 @@ public record PostgresConfig(
                 krbsrvname,
                 useUnixSocketRepl,
                 site);
+    }
+
+    /** Whether the server offers TLS, or the replication role requires encryption. */
+    public boolean encryptsReplication() {
+        return Words.on(parameters.get("ssl"))
+                || Stream.of("sslmode", "gssencmode")
+                        .flatMap(key -> replication.get(key).stream())
+                        .anyMatch(Set.of("require", "verify-ca", "verify-full")::contains);
     }
 
     @Override

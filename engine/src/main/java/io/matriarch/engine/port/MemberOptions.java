@@ -24,6 +24,7 @@ import java.util.Optional;
  *     neither founds nor takes over a cluster
  * @param configuredMembers the other members that the configuration names, each with a URL at which
  *     {@link PeerPort#probe} gets a response if its daemon runs
+ * @param walTransferObstacle why this daemon could not send WAL in a crash handover
  */
 public record MemberOptions(
         String name,
@@ -39,4 +40,5 @@ public record MemberOptions(
         boolean copiesWithoutLeader,
         List<String> unkept,
         Map<String, String> configuredMembers,
-        Placement placement) {}
+        Placement placement,
+        Optional<String> walTransferObstacle) {}

@@ -6,7 +6,6 @@ import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.config.PostgresConfig;
-import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -113,7 +111,11 @@ public final class WalTransfer {
             Member standby, WalOffer offer, Duration budget) {
         String nonce = UUID.randomUUID().toString();
         MembershipProof proof;
+        String url = standby.apiUrl().orElse("");
         try {
+            if (!url.startsWith("https:")) {
+                checkClearText(standby.name());
+            }
             proof = proof(nonce);
         } catch (Refusal e) {
             return CompletableFuture.completedFuture(Optional.of(e.getMessage()));
@@ -125,7 +127,6 @@ public final class WalTransfer {
                                 offer.end(),
                                 nonce,
                                 proof.sign(offerFields(offer, standby.name()))));
-        String url = standby.apiUrl().orElse("");
         sent.put(nonce, new Sent(proof, offer.end()));
         return client.get()
                 .sendAsync("POST", url, "/handover", Optional.of(body), budget)
@@ -205,17 +206,15 @@ public final class WalTransfer {
      * would let an eavesdropper test guesses of the replication password.
      */
     public void checkClearText() throws Refusal {
-        PostgresConfig postgresql = config.get();
-        Set<String> encrypting = Set.of("require", "verify-ca", "verify-full");
-        boolean required =
-                Set.of("sslmode", "gssencmode").stream()
-                        .flatMap(key -> postgresql.replication().get(key).stream())
-                        .anyMatch(encrypting::contains);
-        if (required || Words.on(postgresql.parameters().get("ssl"))) {
+        checkClearText(me);
+    }
+
+    private void checkClearText(String member) throws Refusal {
+        if (config.get().encryptsReplication()) {
             throw new Refusal(
                     403,
                     "replication is encrypted, but the REST API of %s is not; set restapi.certfile"
-                            .formatted(me));
+                            .formatted(member));
         }
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.value.ConfigException;
@@ -16,6 +17,7 @@ import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -160,11 +162,28 @@ final class Configuration {
                         !postgres.methodsWithoutLeader().isEmpty(),
                         own.watchdog().obstacle(next.settings()).stream().toList(),
                         ConfiguredMembers.of(own),
-                        placement);
+                        placement,
+                        walTransferObstacle(own.restapi().orElseThrow(), postgres));
         current = next;
         if (!next.settings().dcsTiming().equals(sentTiming)) {
             sendTiming();
         }
+    }
+
+    /** The REST API enforces these conditions. The core only needs to know of them beforehand. */
+    private static Optional<String> walTransferObstacle(
+            RestApiConfig api, PostgresConfig postgres) {
+        boolean certificates =
+                api.certFile().isPresent()
+                        && List.of("optional", "required").contains(api.verifyClient());
+        if (api.username().isEmpty() && !certificates) {
+            return Optional.of("its REST API has no authentication");
+        }
+        if (postgres.replication().password().filter(it -> !it.isEmpty()).isEmpty()) {
+            return Optional.of("it has no replication password");
+        }
+        return Optional.of("its REST API has no TLS")
+                .filter(any -> api.certFile().isEmpty() && postgres.encryptsReplication());
     }
 
     private void sendTiming() {

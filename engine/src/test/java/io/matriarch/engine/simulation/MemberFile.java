@@ -82,7 +82,8 @@ record MemberFile(
                 restoresBackups,
                 lacksWatchdog ? List.of("watchdog.mode") : List.of(),
                 members.stream().collect(Collectors.toMap(url -> url, url -> url)),
-                site.map(Placement::in).orElse(Placement.NONE));
+                site.map(Placement::in).orElse(Placement.NONE),
+                Optional.empty());
     }
 
     private static LocalConfig load(String host) {

@@ -45,6 +45,11 @@ public final class ReadyWal {
         archive(limited ? archive.withStallTimeout() : archive, cancellation);
     }
 
+    /** For a member that must not wait for an archive that hangs, whatever the setting. */
+    public void archiveUnlessStalled(Cancellation cancellation) {
+        archive(new WalArchive(installation, "ready").withStallTimeout(), cancellation);
+    }
+
     /** For segments that are lost otherwise. */
     void archiveWithoutTimeout(Cancellation cancellation) {
         archive(new WalArchive(installation, "ready"), cancellation);

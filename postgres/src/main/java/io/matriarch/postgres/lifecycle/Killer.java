@@ -49,15 +49,6 @@ public final class Killer {
         kill(tracker.lastSeen(), tracker.knownChildren(), () -> tracker.processes().remains());
     }
 
-    /** Also kills the programs that orphans have started, such as an archive_command. */
-    void killWithOrphans() {
-        Set<ServerProcess> children = new LinkedHashSet<>(tracker.knownChildren());
-        if (tracker.lastSeen().isEmpty()) {
-            tracker.processes().remains().forEach(orphan -> list(orphan, children));
-        }
-        kill(tracker.lastSeen(), children, () -> tracker.processes().remains());
-    }
-
     /**
      * The Java machine reads a class from its disk when it is needed first, and that may be when
      * the disk hangs. So all of this is done once before, to nobody.

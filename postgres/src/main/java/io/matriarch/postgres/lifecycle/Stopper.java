@@ -146,7 +146,7 @@ public final class Stopper {
     /** Kills a crashed server. It has no clients, so the before_stop script does not run. */
     public void kill() {
         lifecycle.report(ServerLifecycle.Event.STOP_BEGUN);
-        killer.killWithOrphans();
+        killer.killAll();
         ended();
     }
 

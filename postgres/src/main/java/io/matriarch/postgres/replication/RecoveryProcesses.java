@@ -10,7 +10,7 @@ record RecoveryProcesses(PostmasterTracker tracker) {
     private static final Pattern STARTUP = Pattern.compile(": startup( |$)");
     private static final Pattern RECEIVER =
             Pattern.compile(
-                    "^postgres: (\\S+: )?walreceiver( +(streaming|restarting|idle|waiting).*| *)$");
+                    "^postgres: ([^(\\[]+: )?walreceiver( +(streaming|restarting|idle|waiting).*| *)$");
     private static final Pattern BLOCKED_STARTUP = Pattern.compile(": startup .*waiting *$");
     private static final String CLIENT = "(\\(\\d+\\)|\\[local]) ";
     private static final Pattern BLOCKED_CLIENT = Pattern.compile(CLIENT + ".* waiting *$");

@@ -122,7 +122,7 @@ final class WalDownload {
                     file.write(source.read(segment.getKey(), offset, length));
                     first = false;
                 }
-                // The rest is a hole, which reads as zeros and takes no time to write.
+                // The rest stays a hole unless this file becomes the segment.
                 file.setLength(directory.segmentSize());
             }
         }
@@ -169,6 +169,7 @@ final class WalDownload {
                 Files.delete(temporary(name));
             } else {
                 markReceived(name);
+                fillHole(name);
                 installation.get().files().moveDurably(temporary(name), installed(name));
             }
         }
@@ -201,11 +202,18 @@ final class WalDownload {
 
     /** False if PostgreSQL has just created the segment. */
     private boolean link(String name) throws IOException {
+        fillHole(name);
         try {
             installation.get().files().linkDurably(temporary(name), installed(name));
             return true;
         } catch (FileAlreadyExistsException e) {
             return false;
+        }
+    }
+
+    private void fillHole(String name) throws IOException {
+        if (segments.containsKey(name)) {
+            WalDirectory.zeroFrom(temporary(name), segments.get(name));
         }
     }
 
@@ -222,14 +230,11 @@ final class WalDownload {
         }
     }
 
-    /** As a WAL receiver does. An incomplete segment gets no status, so it is not archived. */
+    /** An incomplete segment gets no status, so it is not archived. */
     private void markComplete(String name) throws IOException {
-        boolean archives = ArchiveCommand.runsOnStandbys(installation.get().config().parameters());
-        if (!Files.exists(WalDirectory.status(installed(name), "done"))) {
-            installation
-                    .get()
-                    .files()
-                    .write(WalDirectory.status(installed(name), archives ? "ready" : "done"), "");
+        markReceived(name);
+        if (Files.notExists(WalDirectory.status(installed(name), "done"))) {
+            installation.get().files().write(WalDirectory.status(installed(name), "ready"), "");
         }
     }
 

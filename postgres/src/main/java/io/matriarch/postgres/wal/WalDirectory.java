@@ -106,16 +106,22 @@ public final class WalDirectory {
     public static Path copyUpTo(Path segment, long offset) throws IOException {
         Path temporary = segment.resolveSibling("pgsql_tmp_matriarch_segment.tmp");
         Files.copy(segment, temporary, StandardCopyOption.REPLACE_EXISTING);
-        // A sparse file would not do, because PostgreSQL recycles it as preallocated space.
+        zeroFrom(temporary, Math.max(offset, WalReader.LONG_PAGE_HEADER));
+        return temporary;
+    }
+
+    /**
+     * Overwrites the rest of a segment with zeros. A sparse file would not do, because PostgreSQL
+     * recycles it as preallocated space.
+     */
+    public static void zeroFrom(Path segment, long offset) throws IOException {
         byte[] zeros = new byte[1 << 16];
-        try (RandomAccessFile copy = new RandomAccessFile(temporary.toFile(), "rw")) {
-            long from = Math.max(offset, WalReader.LONG_PAGE_HEADER);
-            copy.seek(from);
-            for (long left = copy.length() - from; left > 0; left -= zeros.length) {
-                copy.write(zeros, 0, (int) Math.min(left, zeros.length));
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.seek(offset);
+            for (long left = file.length() - offset; left > 0; left -= zeros.length) {
+                file.write(zeros, 0, (int) Math.min(left, zeros.length));
             }
         }
-        return temporary;
     }
 
     /** The archive status file of a WAL file; the suffix is {@code ready} or {@code done}. */

@@ -178,8 +178,9 @@ class CrashedLeaderTest {
         assertThat(facts().crashed()).isFalse();
     }
 
+    /** It writes no WAL, and a kill could leave half a file in the archive. */
     @Test
-    void theArchiveCommandOfAKilledPostmasterIsKilledToo() throws Exception {
+    void theArchiveCommandOfAKilledPostmasterMayFinish() throws Exception {
         Files.createFile(node.home.resolve("hang"));
         write(2 * MB);
         ServerProcess postmaster = node.postmaster();
@@ -201,9 +202,13 @@ class CrashedLeaderTest {
 
         stopAtEnd();
 
-        assertThat(ServerProcess.of(sleep)).isEmpty();
-        Files.delete(node.home.resolve("hang"));
-        node.mustRun(new PostgresAction.StartPrimary(Standbys.LIMIT));
+        ServerProcess command = ServerProcess.of(sleep).orElseThrow();
+        try {
+            Files.delete(node.home.resolve("hang"));
+            node.mustRun(new PostgresAction.StartPrimary(Standbys.LIMIT));
+        } finally {
+            command.kill();
+        }
     }
 
     @ParameterizedTest

@@ -67,7 +67,8 @@ final class CrashOutlook {
                     start
                             + sentence.formatted(to.successor())
                             + ". Crash recovery would replay "
-                            + replay(walBytes));
+                            + replay(walBytes)
+                            + condition(s, to));
         }
         return new Crash(
                 walBytes, Optional.empty(), start + recovery + remark(s, choice, walBytes));
@@ -76,13 +77,23 @@ final class CrashOutlook {
     private static String remark(Situation s, CrashChoice choice, long walBytes) {
         if (choice instanceof CrashChoice.HandOver to) {
             return ". With crash_handover, %s would take over instead, without data loss; to turn that on, run: matriarchctl edit-config %s -s crash_handover=true"
-                    .formatted(to.successor(), s.me().scope());
+                            .formatted(to.successor(), s.me().scope())
+                    + condition(s, to);
         }
         return choice instanceof CrashChoice.Recover recover
                         && s.settings().crashHandover()
                         && walBytes >= TYPICAL_REPLAY_RATE
                 ? ". It would not hand over, because " + recover.reason()
                 : "";
+    }
+
+    private static String condition(Situation s, CrashChoice.HandOver to) {
+        return s.me().walTransferObstacle()
+                .map(
+                        why ->
+                                ". The handover works only while %s lacks no WAL, which %s cannot send because %s"
+                                        .formatted(to.successor(), s.me().name(), why))
+                .orElse("");
     }
 
     private static String replay(long bytes) {

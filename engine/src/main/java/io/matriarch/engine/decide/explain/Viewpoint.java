@@ -246,7 +246,8 @@ final class Viewpoint {
                         ? me.unkept()
                         : unkept ? List.of("probably watchdog.mode: required") : List.of(),
                 Map.of(),
-                record(name).placement());
+                record(name).placement(),
+                me.walTransferObstacle());
     }
 
     /** The term, and who led in maintenance mode, are known to all. */

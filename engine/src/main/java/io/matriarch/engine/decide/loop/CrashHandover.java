@@ -59,7 +59,7 @@ final class CrashHandover {
     // spotless:off
     static final List<Rule> RULES = List.of(
         maybe(129, "The last leader was fenced or has crashed, and a handover would be faster than its recovery: renew or acquire the lease for that",
-            s -> !s.leading() && s.memory().crash().attempt().isEmpty() && mayHandOver(s), CrashHandover::regainLease).unlessInMaintenance(),
+            s -> !s.leading() && isUndecided(s) && mayHandOver(s), CrashHandover::regainLease).unlessInMaintenance(),
         rule(131, "The leader's PostgreSQL has crashed and crash_handover is on: stop its recovery if a standby can accept writes sooner",
             CrashHandover::mustChoose, CrashHandover::choose).unlessInMaintenance(),
         maybe(133, "The crash handover cannot go on: keep the lease, and recover in place",
@@ -80,7 +80,9 @@ final class CrashHandover {
     /** The memory before the rules of a cycle. */
     static CrashMemory remembered(Situation s) {
         CrashMemory memory = s.memory().crash();
-        boolean leaseOver = !s.leading() && (s.namesOtherLeader() || !memory.isAt(Stage.RELEASED));
+        boolean needsNoLease =
+                memory.isAt(Stage.RELEASED) || memory.isAt(Stage.CHOOSING) && s.view().isPresent();
+        boolean leaseOver = !s.leading() && (s.namesOtherLeader() || !needsNoLease);
         if (leaseOver || s.running() && s.action().isEmpty()) {
             memory = memory.withAttempt(Optional.empty());
         }
@@ -115,10 +117,13 @@ final class CrashHandover {
                 .orElse(memory);
     }
 
+    private static boolean isUndecided(Situation s) {
+        return s.memory().crash().attempt().isEmpty() || s.memory().crash().isAt(Stage.CHOOSING);
+    }
+
     private static boolean mustChoose(Situation s) {
-        CrashMemory memory = s.memory().crash();
         return s.leading()
-                && (memory.attempt().isEmpty() || memory.isAt(Stage.CHOOSING))
+                && isUndecided(s)
                 && s.view().isPresent()
                 && s.hasClusterData()
                 && mayHandOver(s);
@@ -156,21 +161,30 @@ final class CrashHandover {
         }
         CrashChoice choice = CrashChoices.of(s);
         if (choice instanceof CrashChoice.Ask ask) {
-            return Optional.of(asking(s, ask));
+            return asking(s, ask);
         }
         if (choice instanceof CrashChoice.Recover || CrashReleases.mayAnotherMemberWrite(s)) {
             return Optional.empty();
         }
-        Move move = say(s, "requesting the leader lease for a crash handover").lookAgainSoon();
-        Memory unelected = s.memory().withTerms(it -> it.withElectedAfter(Optional.empty()));
+        Memory afresh = s.memory().withCrash(it -> it.withAttempt(Optional.empty()));
+        Move move =
+                say(s, "requesting the leader lease for a crash handover")
+                        .remembering(afresh)
+                        .lookAgainSoon();
+        Memory unelected = afresh.withTerms(it -> it.withElectedAfter(Optional.empty()));
         return Optional.of(
                 s.named() ? move.renew() : move.then(new Effect.Acquire()).remembering(unelected));
     }
 
-    private static Move asking(Situation s, CrashChoice.Ask ask) {
-        return say(s, "PostgreSQL has crashed; checking whether a standby can take over")
-                .probing(ask.check())
-                .lookAgainAfter(POLL);
+    /** Empty once the time for the choice is over. */
+    private static Optional<Move> asking(Situation s, CrashChoice.Ask ask) {
+        Attempt attempt = s.memory().crash().attempt().orElse(Attempt.begin(s.now()));
+        return Optional.of(
+                        say(s, "PostgreSQL has crashed; checking whether a standby can take over")
+                                .remembering(with(s.memory(), attempt))
+                                .probing(ask.check())
+                                .lookAgainAfter(POLL))
+                .filter(any -> s.now() - attempt.since() < CHOICE_LIMIT.toNanos());
     }
 
     private static Move choose(Situation s) {
@@ -179,10 +193,12 @@ final class CrashHandover {
         if (choice instanceof CrashChoice.HandOver to) {
             return stop(s, attempt, to);
         }
-        if (choice instanceof CrashChoice.Ask ask
-                && s.now() - attempt.since() < CHOICE_LIMIT.toNanos()) {
-            return asking(s, ask).remembering(with(s.memory(), attempt));
-        }
+        Optional<Move> waiting =
+                choice instanceof CrashChoice.Ask ask ? asking(s, ask) : Optional.empty();
+        return waiting.orElseGet(() -> decline(s, attempt, choice));
+    }
+
+    private static Move decline(Situation s, Attempt attempt, CrashChoice choice) {
         String why =
                 choice instanceof CrashChoice.Recover recover
                         ? recover.reason()
@@ -313,16 +329,23 @@ final class CrashHandover {
                 .remembering(with(s.memory(), attempt.at(Stage.RELEASED, s.now())));
     }
 
-    /** The other rules start a server that may not simply go on as the primary. */
+    /**
+     * Undoes the stop, also in maintenance mode. The other rules start a server that may not simply
+     * go on as the primary. The time of the handover does not count for primary_start_timeout.
+     */
     private static Move giveUp(Situation s, String why) {
         Move move =
                 say(s, "cancelled the crash handover, because " + why)
-                        .remembering(with(s.memory(), attempt(s).at(Stage.DECLINED, s.now())));
-        return s.leadingStill()
+                        .remembering(with(s.memory(), attempt(s).at(Stage.DECLINED, s.now())))
+                        .withLeader(it -> it.withUselessSince(OptionalLong.empty()));
+        boolean restarts =
+                s.leadingStill()
                         && s.view().isPresent()
-                        && !s.local().standbyConfigured()
-                        && !isInterrupted(s)
                         && StandbyCluster.allowsWrites(s)
+                        && !s.local().standbyConfigured()
+                        && !s.local().postmasterAlive()
+                        && !s.ordered(Order.Shutdown.class);
+        return restarts
                 ? move.start(new PostgresAction.StartPrimary(s.startTimeout()))
                 : move.then(new Effect.DecideAgain());
     }

@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.state.Answers;
+import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.HostDefect;
@@ -73,10 +74,13 @@ public final class CrashChoices {
                 : Optional.of("the other members have acknowledged this one in failsafe mode");
     }
 
-    /** How long the successor may take to fetch the WAL up to the end. */
+    /** How long the successor may take to fetch the WAL. Its response is from before the stop. */
     public static Duration transferLimit(Situation s, String successor, Lsn end) {
         long bytes =
-                Ballots.response(s, successor).map(it -> behind(end, it.replayed())).orElse(0L);
+                Optional.ofNullable(s.peers().get(successor))
+                        .flatMap(PeerAnswer::status)
+                        .map(it -> behind(end, it.replayed()))
+                        .orElse(Long.MAX_VALUE);
         Duration limit = TRANSFER_BASE.plusSeconds(bytes / TRANSFER_BYTES_PER_SECOND);
         return limit.compareTo(TRANSFER_MOST) < 0 ? limit : TRANSFER_MOST;
     }
@@ -152,6 +156,7 @@ public final class CrashChoices {
                 .map(Reason::sentence)
                 .or(() -> HostDefect.warning(member))
                 .or(() -> missingSlots(member))
+                .or(() -> unsentWal(member))
                 .or(() -> slowness(member))
                 .or(() -> blockedCommits(member));
     }
@@ -181,6 +186,15 @@ public final class CrashChoices {
                         s.term().stream().flatMap(term -> term.members().keySet().stream()));
         return Stream.concat(
                 members.map(SlotName::of), s.cluster().status().retainSlots().stream());
+    }
+
+    private Optional<String> unsentWal(Member member) {
+        return s.me().walTransferObstacle()
+                .filter(any -> facts.walEnd().after(status(member).lsn()))
+                .map(
+                        why ->
+                                "%s lacks WAL, which %s cannot send because %s"
+                                        .formatted(member.name(), s.me().name(), why));
     }
 
     private Optional<String> slowness(Member member) {

@@ -22,6 +22,12 @@ class CrashOutlookTest {
 
     static Stream<Arguments> crashes() {
         return Stream.of(
+                arguments(
+                        running(1500 * MB).withOpenApi(),
+                        "b",
+                        "b would get all its WAL and take over, without data loss. Crash recovery would "
+                                + LONG
+                                + ". The handover works only while b lacks no WAL, which a cannot send because its REST API has no authentication"),
                 arguments(running(20 * MB), null, IN_PLACE + "replay 20.0 MB of WAL"),
                 arguments(
                         running(1500 * MB),

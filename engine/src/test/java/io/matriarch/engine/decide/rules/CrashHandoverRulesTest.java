@@ -26,6 +26,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.RecoveryFacts;
 import io.matriarch.engine.port.WalOffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -119,6 +120,7 @@ class CrashHandoverRulesTest {
         Situation s = crashed().now();
         return Stream.of(
                 arguments("has only 100.0 MB", Crashes.crashed(100 * MB).silentPeer("b").now()),
+                arguments("b lacks WAL, which a cannot send", lagging().withOpenApi().now()),
                 arguments("would be no faster", withBacklog(s, 1400 * MB, "b", "c")),
                 arguments(
                         "c runs Patroni or an earlier release",
@@ -212,7 +214,7 @@ class CrashHandoverRulesTest {
                                 .now(),
                         true),
                 arguments("DCS", crashed().remembering(stopped).storeDown().now(), false),
-                arguments("operator", crashed().remembering(stopped).paused().now(), false),
+                arguments("operator", crashed().remembering(stopped).paused().now(), true),
                 arguments(
                         "operator",
                         crashed().remembering(stopped).ordered(new Order.Shutdown()).now(),
@@ -231,6 +233,29 @@ class CrashHandoverRulesTest {
                                 ? new Effect.Start(
                                         new PostgresAction.StartPrimary(s.startTimeout()))
                                 : new Effect.DecideAgain());
+    }
+
+    @Test
+    void aFailedHandoverDoesNotUseUpTheTimeForTheStart() {
+        Situation s = answered(Optional.of("disk full"));
+        OptionalLong longAgo = OptionalLong.of(s.now() - s.startTimeout().toNanos());
+
+        Decision cancelled =
+                Decider.decide(
+                        s.withMemory(s.memory().withLeader(it -> it.withUselessSince(longAgo))));
+
+        assertThat(cancelled.memory().leader().uselessSince()).isEmpty();
+    }
+
+    @Test
+    void theTimeForTheTransferGrowsWithTheWalAlsoAfterASlowStop() {
+        Situation s =
+                crashed()
+                        .reporting("b", report("b", END - 40 * MB))
+                        .askedBefore(Duration.ofSeconds(2))
+                        .now();
+
+        assertThat(CrashChoices.transferLimit(s, "b", FINAL.end())).hasSeconds(15);
     }
 
     @Test

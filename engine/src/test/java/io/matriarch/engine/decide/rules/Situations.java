@@ -125,6 +125,7 @@ public final class Situations {
         members.put("c", member("c"));
     }
 
+    private Optional<String> walTransferObstacle = Optional.empty();
     private LogicalSlots logicalSlots = LogicalSlots.NONE;
 
     public static Situations member() {
@@ -942,6 +943,11 @@ public final class Situations {
         return this;
     }
 
+    public Situations withOpenApi() {
+        walTransferObstacle = Optional.of("its REST API has no authentication");
+        return this;
+    }
+
     public Situations withoutRewind() {
         rewind = false;
         return this;
@@ -1156,7 +1162,8 @@ public final class Situations {
                         backup,
                         unkept,
                         Map.of(),
-                        placements.getOrDefault(self, Placement.NONE)),
+                        placements.getOrDefault(self, Placement.NONE),
+                        walTransferObstacle),
                 DynamicConfig.settings(dynamic).settings(),
                 NOW,
                 wall,
