@@ -91,9 +91,9 @@ record MemberFile(
                 """
                 name: any
                 scope: any
-                restapi: {listen: '%1$s:8008'}
+                restapi: {listen: '%1$s:8008', authentication: {username: any, password: any}}
                 etcd3: {host: 'dcs:2379'}
-                postgresql: {listen: '%1$s:5432', data_dir: /data}
+                postgresql: {listen: '%1$s:5432', data_dir: /data, authentication: {replication: {username: any, password: any}}}
                 """
                         .formatted(host);
         return ConfigLoader.load(Optional.empty(), ConfigLoader.inline(yaml), false).config();
