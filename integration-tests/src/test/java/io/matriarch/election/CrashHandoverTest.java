@@ -34,6 +34,13 @@ class CrashHandoverTest {
     /** Each row takes 64 bytes of WAL, and PostgreSQL replays few of them in a second. */
     private static final int ROWS_PER_MB = (1 << 20) / 64;
 
+    /** Its recovery is still running when the daemon acts on the crash of a backend. */
+    private static final String SLOW_HISTORY = FILL.formatted(150 * ROWS_PER_MB);
+
+    /** Megabytes of WAL that take little time to write. */
+    private static final String PAD =
+            "select count(pg_logical_emit_message(true, 'pad', repeat('x', 1 << 20))) from generate_series(1, %d)";
+
     private static final long SEGMENT = 16 << 20;
     private static final int ROUNDS = 10;
 
@@ -46,10 +53,10 @@ class CrashHandoverTest {
     private Node leader;
 
     @Test
-    void standbysThatLackSeveralSegmentsLoseNothing() throws Exception {
+    void commitsThatNoStandbyHasSurvive() throws Exception {
         start(true, false);
-        writeHistory();
-        withholdWal("withheld");
+        writeHistory(PAD.formatted(200));
+        withholdWal("withheld", 1);
 
         crash(Victim.POSTMASTER);
 
@@ -66,13 +73,16 @@ class CrashHandoverTest {
         try (Workload workload =
                 Workload.start(cluster, cluster.nodes(), options, Duration.ofMillis(2))) {
             for (int round = 0; round < ROUNDS; round++) {
-                writeHistory();
                 String label = "round" + round;
                 boolean lagging = round % 3 == 2;
+                Future<?> bulk = CompletableFuture.completedFuture(null);
                 if (lagging) {
-                    withholdWal(label);
+                    writeHistory(PAD.formatted(700));
+                    withholdWal(label, 48);
+                } else {
+                    writeHistory(PAD.formatted(400), SLOW_HISTORY);
+                    bulk = bulkLoad();
                 }
-                Future<?> bulk = bulkLoad();
                 crash(Victim.values()[round % 2]);
                 bulk.get();
 
@@ -96,11 +106,11 @@ class CrashHandoverTest {
         crash(Victim.BACKEND);
         awaitRecoveryInPlace("crash recovery has only");
 
-        writeHistory();
+        writeHistory(SLOW_HISTORY);
         crash(Victim.BACKEND);
         leader = awaitHandover();
 
-        writeHistory();
+        writeHistory(SLOW_HISTORY);
         crash(Victim.BACKEND);
         awaitRecoveryInPlace("less than 5 minutes ago");
     }
@@ -110,7 +120,7 @@ class CrashHandoverTest {
     void aSlotThatNoStandbyHasKeepsTheLeader() throws Exception {
         start(false, false);
         leader.execute("select pg_create_physical_replication_slot('backup')");
-        writeHistory();
+        writeHistory(SLOW_HISTORY);
 
         crash(Victim.POSTMASTER);
 
@@ -134,11 +144,11 @@ class CrashHandoverTest {
     void theClusterHealsAfterAFaultInAnyStep(String fault, String step) throws Exception {
         start(true, false);
         try (Workload workload = Workload.start(cluster)) {
-            writeHistory();
+            writeHistory(PAD.formatted(400));
             Node successor = synchronousStandby(leader);
             Node target = fault.endsWith("leader") ? leader : successor;
             long daemon = target.daemon().pid();
-            withholdWal("withheld");
+            withholdWal("withheld", 20);
 
             crash(Victim.POSTMASTER);
             Awaitility.await(step)
@@ -191,11 +201,13 @@ class CrashHandoverTest {
         }
     }
 
-    /** Writes 300 MB of WAL after a checkpoint, and waits until the standbys have replayed it. */
-    private void writeHistory() throws Exception {
+    /** Writes WAL after a checkpoint, and waits until the standbys have replayed it. */
+    private void writeHistory(String... statements) throws Exception {
         leader.execute("truncate history");
         leader.execute("checkpoint");
-        leader.execute(FILL.formatted(300 * ROWS_PER_MB));
+        for (String sql : statements) {
+            leader.execute(sql);
+        }
         String replayed =
                 "select count(*) from pg_stat_replication where replay_lsn >= '%s'"
                         .formatted(leader.value("select pg_current_wal_lsn()"));
@@ -205,12 +217,12 @@ class CrashHandoverTest {
         }
     }
 
-    /** Commits rows that no standby receives, behind three segments of WAL. */
-    private void withholdWal(String label) throws Exception {
+    /** Commits rows that no standby receives, behind this much other WAL. */
+    private void withholdWal(String label, int megabytes) throws Exception {
         for (Node standby : cluster.others(leader)) {
             leader.freezeWalSender(standby);
         }
-        leader.execute(FILL.formatted(48 * ROWS_PER_MB));
+        leader.execute(FILL.formatted(megabytes * ROWS_PER_MB));
         leader.commitRows(label, LOCAL);
     }
 

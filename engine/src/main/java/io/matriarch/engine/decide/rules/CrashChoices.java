@@ -31,6 +31,9 @@ public final class CrashChoices {
     /** The fixed cost of a handover. A recovery of this much WAL takes about a second. */
     private static final long HANDOVER_BYTES = 128L << 20;
 
+    /** Fetching WAL from the leader's daemon takes about this many times as long as its replay. */
+    private static final int FETCH_FACTOR = 8;
+
     /** For this long after a handover or a repeated crash, the new leader does not hand over. */
     private static final Duration LIMITED_FOR = Duration.ofMinutes(5);
 
@@ -38,7 +41,7 @@ public final class CrashChoices {
     private static final Duration TRANSFER_MOST = Duration.ofSeconds(60);
 
     /** A transfer or a replay that is slower than this has failed. */
-    private static final long TRANSFER_BYTES_PER_SECOND = 4L << 20;
+    private static final long TRANSFER_BYTES_PER_SECOND = 2L << 20;
 
     private final Situation s;
     private final RecoveryFacts facts;
@@ -201,7 +204,7 @@ public final class CrashChoices {
         return HANDOVER_BYTES + cost(member) < facts.walBytes()
                 ? Optional.empty()
                 : Optional.of(
-                        "%s has %s of WAL to replay, and would be no faster"
+                        "%s has %s of WAL to fetch or replay, and would be no faster"
                                 .formatted(member.name(), Sizes.text(backlog(member))));
     }
 
@@ -226,9 +229,8 @@ public final class CrashChoices {
                                 + " would have no synchronous standby, so its commits would block in strict mode");
     }
 
-    /** WAL that the member lacks counts twice: it must be fetched, and then replayed. */
     private long cost(Member member) {
-        return backlog(member) + behind(facts.walEnd(), status(member).lsn());
+        return backlog(member) + FETCH_FACTOR * behind(facts.walEnd(), status(member).lsn());
     }
 
     private long backlog(Member member) {

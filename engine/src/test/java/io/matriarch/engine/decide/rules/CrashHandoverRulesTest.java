@@ -121,6 +121,12 @@ class CrashHandoverRulesTest {
         return Stream.of(
                 arguments("has only 100.0 MB", Crashes.crashed(100 * MB).silentPeer("b").now()),
                 arguments("b lacks WAL, which a cannot send", lagging().withOpenApi().now()),
+                arguments(
+                        "would be no faster",
+                        crashed()
+                                .reporting("b", report("b", END - 200 * MB))
+                                .reporting("c", report("c", END - 200 * MB))
+                                .now()),
                 arguments("would be no faster", withBacklog(s, 1400 * MB, "b", "c")),
                 arguments(
                         "c runs Patroni or an earlier release",
@@ -255,7 +261,7 @@ class CrashHandoverRulesTest {
                         .askedBefore(Duration.ofSeconds(2))
                         .now();
 
-        assertThat(CrashChoices.transferLimit(s, "b", FINAL.end())).hasSeconds(15);
+        assertThat(CrashChoices.transferLimit(s, "b", FINAL.end())).hasSeconds(25);
     }
 
     @Test
