@@ -181,7 +181,9 @@ class CrashHandoverTest {
     private void start(boolean synchronous, boolean archive) throws Exception {
         cluster.prepareGenerated();
         for (Node node : cluster.nodes()) {
-            node.editConfiguration("synchronous_mode: true", "synchronous_mode: " + synchronous);
+            node.editConfiguration(
+                    "synchronous_mode: true",
+                    "synchronous_mode: " + synchronous + "\n    ignore_slots: [{name: backup}]");
             String parameters = "max_wal_size: 4GB";
             if (archive) {
                 parameters +=
