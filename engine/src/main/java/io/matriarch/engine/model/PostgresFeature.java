@@ -54,6 +54,8 @@ public enum PostgresFeature {
     WAL_COMPRESSION_METHODS(15),
     /** The header of a prepared transaction counts the statistics that it drops. */
     PREPARE_HAS_STATISTICS(15),
+    /** The file of a replication slot has the cause of its invalidation, not the position. */
+    SLOT_INVALIDATION_CAUSE(16),
     /** Logical slots with {@code failover}, and their synchronization to standbys. */
     FAILOVER_SLOTS(17),
     /** The libpq option {@code sslnegotiation}. */

@@ -2,6 +2,8 @@ package io.matriarch.engine.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Outcome.Refusal;
 import java.util.List;
@@ -21,6 +23,7 @@ class DescriptionsTest {
                         new ActionResult.PrePromoteFailed("exit code 1"),
                         new ActionResult.Divergence(true),
                         new ActionResult.Divergence(false),
+                        new ActionResult.EndOfWal(WalPosition.withoutHistory(1, new Lsn(256))),
                         new ActionResult.NotYet("b is in recovery"),
                         new ActionResult.Behind("b has more WAL", List.of()));
 
@@ -35,6 +38,7 @@ class DescriptionsTest {
                         "cancelled: exit code 1",
                         "the timelines have diverged",
                         "no rewind is needed",
+                        "the WAL ends at 0/100",
                         "postponed: b is in recovery",
                         "not finished: b has more WAL");
     }

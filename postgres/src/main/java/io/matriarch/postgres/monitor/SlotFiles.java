@@ -1,5 +1,6 @@
 package io.matriarch.postgres.monitor;
 
+import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.postgres.server.DataDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,9 +23,6 @@ record SlotFiles(Set<String> physical, Set<String> logical) {
     private static final int INVALIDATED = 104;
     private static final int LENGTH = 112;
 
-    /** This version stores why a slot was invalidated. Earlier ones store at which position. */
-    private static final int WITH_CAUSE = 16;
-
     static SlotFiles read(Path dataDirectory, int major) throws IOException {
         SlotFiles slots = new SlotFiles(new HashSet<>(), new HashSet<>());
         try {
@@ -44,7 +42,7 @@ record SlotFiles(Set<String> physical, Set<String> logical) {
     }
 
     private static boolean isInvalidated(ByteBuffer state, int major) {
-        return major >= WITH_CAUSE
+        return PostgresFeature.SLOT_INVALIDATION_CAUSE.isIn(major)
                 ? state.getInt(INVALIDATED) != 0
                 : state.getLong(RESTART_LSN) == 0 && state.getLong(INVALIDATED) != 0;
     }
