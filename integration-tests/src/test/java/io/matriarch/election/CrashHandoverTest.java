@@ -60,7 +60,11 @@ class CrashHandoverTest {
 
         crash(Victim.POSTMASTER);
 
-        assertThat(awaitHandover().rows("withheld")).isEqualTo(TestCluster.ROWS);
+        Node successor = awaitHandover();
+        assertThat(successor.rows("withheld")).isEqualTo(TestCluster.ROWS);
+        assertThat(successor.logLines("after " + leader.name() + " crashed and handed over"))
+                .isNotEmpty();
+        assertThat(leader.logLines("no_primary is expected")).isEmpty();
     }
 
     @Tag("long")

@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.explain;
 import io.matriarch.engine.decide.loop.Decider;
 import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.rules.Candidates;
+import io.matriarch.engine.decide.rules.CrashReleases;
 import io.matriarch.engine.decide.rules.Reasons;
 import io.matriarch.engine.decide.rules.SyncCandidates;
 import io.matriarch.engine.decide.state.PeerAnswer;
@@ -345,12 +346,16 @@ public final class Foresight {
             case 695 -> "its standby cluster was promoted";
             case 713 ->
                     "it won the leader election"
-                            + change.before()
-                                    .map(name -> " after the lease of " + name + " ended")
-                                    .orElse("");
+                            + change.before().map(name -> electedAfter(name, change)).orElse("");
             case 803 -> "it held the leader lease and was promoted";
             default -> "it was promoted or started as the primary";
         };
+    }
+
+    private static String electedAfter(String former, RoleChange change) {
+        return change.steps().stream().anyMatch(it -> it.what().contains(CrashReleases.AFTER_CRASH))
+                ? " after " + former + CrashReleases.AFTER_CRASH
+                : " after the lease of " + former + " ended";
     }
 
     /** A restart of the server or of its daemon begins no new leadership. */

@@ -1,5 +1,7 @@
 package io.matriarch.engine.decide.problems;
 
+import io.matriarch.engine.decide.rules.CrashReleases;
+import io.matriarch.engine.decide.state.CrashMemory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -85,7 +87,8 @@ public final class PlannedChanges {
         boolean local = member.name().equals(s.me().name());
         Optional<MemberState> state =
                 local ? Optional.of(s.local().state()) : MemberState.parse(member.state());
-        if (state.filter(MemberState::isFailure).isPresent()) {
+        if (state.filter(MemberState::isFailure).isPresent()
+                || isInCrashHandover(s, member.name())) {
             return Phase.FAILED;
         }
         if (state.filter(MemberState::isStopOrRestart).isPresent()) {
@@ -96,6 +99,14 @@ public final class PlannedChanges {
                         ? member.isPrimary() || s.followsOtherSite()
                         : Problems.replicates(member);
         return member.isRunning() && serves ? Phase.COMPLETE : Phase.UNKNOWN;
+    }
+
+    /** The crashed leader stops its server, but not as planned. */
+    private static boolean isInCrashHandover(Situation s, String name) {
+        CrashMemory crash = s.memory().crash();
+        return name.equals(s.me().name()) && crash.attempt().isPresent()
+                || crash.offered().filter(it -> it.offer().leader().equals(name)).isPresent()
+                || CrashReleases.ofLastTerm(s).filter(it -> it.leader().equals(name)).isPresent();
     }
 
     private static Phase leaderPhase(Situation s) {

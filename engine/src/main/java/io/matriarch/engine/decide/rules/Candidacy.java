@@ -283,7 +283,11 @@ public final class Candidacy {
                         .withTerms(it -> it.withElectedAfter(s.term()))
                         .withElection(it -> it.withArchiveNeed(archive).withAskedUrls(askedUrls(s)))
                         .withActions(it -> it.withFailedPromotion(Optional.empty()));
-        return Move.say(s, "trying to acquire the leader lease" + loss)
+        String cause =
+                CrashReleases.ofLastTerm(s)
+                        .map(it -> " after " + it.leader() + CrashReleases.AFTER_CRASH)
+                        .orElse("");
+        return Move.say(s, "trying to acquire the leader lease" + cause + loss)
                 .then(new Effect.Acquire())
                 .remembering(memory);
     }

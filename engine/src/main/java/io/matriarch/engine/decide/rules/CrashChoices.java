@@ -133,7 +133,7 @@ public final class CrashChoices {
             if (reason.isEmpty()) {
                 return new CrashChoice.HandOver(
                         member.name(),
-                        "crash recovery has %s of WAL to replay, and %s has %s"
+                        "crash recovery has %s of WAL to replay, and %s has %s to fetch or replay"
                                 .formatted(
                                         Sizes.text(facts.walBytes()),
                                         member.name(),

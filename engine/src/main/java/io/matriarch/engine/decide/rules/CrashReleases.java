@@ -12,6 +12,9 @@ import java.util.Optional;
 
 /** What the members conclude from the {@link CrashRelease} in {@code /status}. */
 public final class CrashReleases {
+    /** Part of the log line of the election's winner. {@code explain} finds it in the journal. */
+    public static final String AFTER_CRASH = " crashed and handed over";
+
     private CrashReleases() {}
 
     /** The crash handover that no primary has followed yet, if any. */

@@ -10,6 +10,7 @@ import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Reason.Kind;
+import io.matriarch.engine.model.Records;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.model.StandbyNames;
@@ -250,6 +251,28 @@ class ForesightTest {
                 .isEqualTo(
                         new Explanation.Leadership(
                                 "a", Optional.of(promoted), 713, "it won the leader election"));
+    }
+
+    @Test
+    void theLeaderSaysThatItsPredecessorHasCrashed() {
+        Instant at = Instant.EPOCH;
+        RoleChange elected =
+                Records.with(
+                        became(at, RoleChange.REPLICA, RoleChange.PRIMARY, 713),
+                        "before",
+                        Optional.of("b"));
+        RoleChange.Step step =
+                new RoleChange.Step(
+                        at,
+                        "trying to acquire the leader lease after b crashed and handed over [rule 713]");
+        List<RoleChange> journal = List.of(Records.with(elected, "steps", List.of(step)));
+
+        assertThat(
+                        Foresight.explain(leading().now(), journal, List.of(), DcsDiagnosis.UNKNOWN)
+                                .leader()
+                                .orElseThrow()
+                                .because())
+                .isEqualTo("it won the leader election after b crashed and handed over");
     }
 
     private static RoleChange became(Instant at, String from, String to, int rule) {
