@@ -20,6 +20,9 @@ final class PermanentSlots {
     /** The member that has created each slot again, if that member runs Patroni. */
     private final Map<String, String> recreatedByPatroni = new HashMap<>();
 
+    /** The Patroni member that still has its own slot, after another member has created one. */
+    private final Map<String, String> outdatedOnPatroni = new HashMap<>();
+
     private Consumer<Assumption> assumed = any -> {};
     private boolean renamed;
     private int count;
@@ -75,6 +78,10 @@ final class PermanentSlots {
     /** The operator has read a warning, and resynchronizes the consumer. */
     void resynchronize(String slot, Node primary) {
         consumed.remove(slot);
+        String patroni = recreatedByPatroni.getOrDefault(slot, primary.name());
+        if (!patroni.equals(primary.name())) {
+            outdatedOnPatroni.put(slot, patroni);
+        }
         recreatedByPatroni.compute(slot, (name, old) -> primary.isPeer() ? primary.name() : null);
     }
 
@@ -99,6 +106,7 @@ final class PermanentSlots {
         if (mayBeOldSlot) {
             recreatedByPatroni.remove(name);
         }
+        mayBeOldSlot |= outdatedOnPatroni.remove(name, primary.name());
         if (skips && mayBeOldSlot) {
             assumed.accept(Assumption.PATRONI_MEMBER);
         } else if (skips) {
