@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.loop;
 
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Maintenance;
+import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
@@ -62,8 +63,7 @@ public final class HaLoop {
 
     private static Step decide(Situation s) {
         Decision decision = Decider.decide(s);
-        // A promoted standby cluster keeps its old configuration until it has all WAL.
-        return decision.has(Effect.Start.class) && !s.leavesOtherSite()
+        return decision.has(Effect.Start.class) && !StandbyCluster.keepsOldConfiguration(s)
                 ? Step.of(s.memory(), new Effect.Configure()).then(any -> Step.of(decision))
                 : Step.of(decision);
     }

@@ -82,13 +82,7 @@ public final class StandbyCluster {
             return Upstream.followedBy(s.settings())
                     .map(site -> new Followed(site, s.leaderMember()));
         }
-        Optional<Member> before = s.memory().followed().flatMap(Followed::leader);
-        boolean written =
-                s.primary()
-                        || s.leaderMember()
-                                .filter(m -> !before.equals(Optional.of(m)) && writes(s, m))
-                                .isPresent();
-        if (written) {
+        if (s.primary() || newPrimary(s).filter(leader -> isReplicating(s, leader)).isPresent()) {
             return Optional.empty();
         }
         return s.memory()
@@ -110,10 +104,25 @@ public final class StandbyCluster {
                 .map(url -> new Followed(Upstream.otherSite(url), Optional.empty()));
     }
 
-    private static boolean writes(Situation s, Member leader) {
-        return leader.isPrimary()
-                && !s.named()
-                && s.running()
+    /**
+     * A promoted standby cluster keeps its old configuration until it has all WAL. That also stops
+     * the routine work, so it ends when another member is the primary: this standby may need a
+     * repair before it can stream.
+     */
+    public static boolean keepsOldConfiguration(Situation s) {
+        return s.leavesOtherSite() && newPrimary(s).isEmpty();
+    }
+
+    /** Another member that leads, and has said since the promotion that it is the primary. */
+    private static Optional<Member> newPrimary(Situation s) {
+        Optional<Member> before = s.memory().followed().flatMap(Followed::leader);
+        return s.leaderMember()
+                .filter(leader -> leader.isPrimary() && !s.named())
+                .filter(leader -> !before.equals(Optional.of(leader)));
+    }
+
+    private static boolean isReplicating(Situation s, Member leader) {
+        return s.running()
                 && s.myTimeline() > 0
                 && (leader.timeline() > s.myTimeline()
                         || s.me().tags().nostream()

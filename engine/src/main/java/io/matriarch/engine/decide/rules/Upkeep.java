@@ -51,12 +51,12 @@ public final class Upkeep {
     /**
      * Whether changes of the configuration and the slots are applied now. That includes a server
      * that refuses the daemon, because the change may be the fix. A promotion is not delayed for
-     * it, and a promoted standby cluster keeps its configuration until it has all WAL.
+     * it.
      */
     private static boolean mayConfigure(Situation s) {
         boolean savesTerm = s.leading() && !s.primary() && !s.memory().terms().isAnnounced();
         return s.local().postmasterAlive()
-                && !s.leavesOtherSite()
+                && !StandbyCluster.keepsOldConfiguration(s)
                 && !savesTerm
                 && !Handovers.hasJustFreedLease(s);
     }
