@@ -1,6 +1,8 @@
 package io.matriarch.postgres;
 
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.conf.ReservedSpace;
@@ -124,8 +126,15 @@ record RoutineDuties(
     }
 
     private void maintainSlots(Duty.Cycle cycle) throws SQLException {
-        int timeline =
-                status().filter(it -> !it.inRecovery()).map(PostgresStatus::timeline).orElse(0);
-        slots.run(cycle.settings(), cycle.view().orElseThrow(), timeline);
+        slots.run(
+                cycle.settings(),
+                cycle.view().orElseThrow(),
+                status().filter(it -> !it.inRecovery()).map(RoutineDuties::branch));
+    }
+
+    private static Branch branch(PostgresStatus status) {
+        return status.wal()
+                .map(WalPosition::branch)
+                .orElseGet(() -> new Branch(status.timeline(), List.of()));
     }
 }

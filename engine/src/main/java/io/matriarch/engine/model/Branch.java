@@ -51,6 +51,17 @@ public record Branch(int timeline, List<Switchpoint> switchpoints) {
         return size <= 1 ? this : new Branch(timeline, switchpoints.subList(size - 1, size));
     }
 
+    /**
+     * Where this timeline begins, if its promotion has skipped a timeline number. Another member
+     * may then have been the primary, with WAL that this branch lacks.
+     */
+    public Optional<Lsn> skippedTimelineAt() {
+        return tip().switchpoints.stream()
+                .filter(parent -> parent.timeline + 1 < timeline)
+                .map(Switchpoint::end)
+                .findFirst();
+    }
+
     /** Whether the other branch is this one or one of its ancestors. */
     public boolean includes(Branch other) {
         return shareOf(new WalPosition(other, Lsn.ZERO)).isPresent();

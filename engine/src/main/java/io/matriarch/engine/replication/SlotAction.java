@@ -39,6 +39,8 @@ public sealed interface SlotAction {
         /** The slot gets another definition, so its consumer misses changes. */
         REPLACED,
         /** This primary has begun without the slot, so its consumer misses changes. */
-        NOT_INHERITED
+        NOT_INHERITED,
+        /** The slot is older than an abandoned timeline, which its consumer may have read. */
+        ABANDONED_TIMELINE
     }
 }

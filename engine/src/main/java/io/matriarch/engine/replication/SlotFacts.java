@@ -1,10 +1,12 @@
 package io.matriarch.engine.replication;
 
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -12,7 +14,7 @@ import java.util.Set;
  *
  * @param now monotonic nanoseconds
  * @param me the name of this member
- * @param primaryTimeline zero unless the last observation has found a primary
+ * @param primaryBranch empty unless the last observation has found a primary
  * @param busy slots with a running statement, which may create them after they were listed
  * @param listed the slots that the daemon puts into {@code synchronized_standby_slots}
  * @param broken slots whose {@link SlotAction.Advance} has failed for lack of WAL since the last
@@ -23,7 +25,7 @@ public record SlotFacts(
         long now,
         String me,
         Role role,
-        int primaryTimeline,
+        Optional<Branch> primaryBranch,
         boolean useSlots,
         Settings settings,
         ClusterView view,
@@ -31,4 +33,10 @@ public record SlotFacts(
         Map<String, ReplicationSlot> slots,
         List<String> listed,
         Set<String> broken,
-        Set<SlotAction.CheckReplacement> replaceable) {}
+        Set<SlotAction.CheckReplacement> replaceable) {
+
+    /** Zero unless the last observation has found a primary. */
+    public int primaryTimeline() {
+        return primaryBranch.map(Branch::timeline).orElse(0);
+    }
+}

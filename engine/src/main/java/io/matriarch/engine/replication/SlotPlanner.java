@@ -1,5 +1,6 @@
 package io.matriarch.engine.replication;
 
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -99,6 +100,10 @@ public final class SlotPlanner {
         return primary ? OptionalInt.of(facts.primaryTimeline()) : OptionalInt.empty();
     }
 
+    private boolean isFirstPlanOnTimeline() {
+        return !primaryTimeline().equals(memory.primaryTimeline());
+    }
+
     private boolean isObsolete(String name, ReplicationSlot slot) {
         boolean needed =
                 slot.decoding().isPresent()
@@ -179,8 +184,8 @@ public final class SlotPlanner {
             actions.add(new SlotAction.CreatePhysical(name, !facts.listed().contains(name)));
         } else if (primary && view.status().logicalSlots().mayCreate(name)) {
             // A slot that is missing later is new, or the operator has dropped it.
-            boolean beginning = !primaryTimeline().equals(memory.primaryTimeline());
-            if (beginning && (facts.primaryTimeline() != 1 || !goal.position().isZero())) {
+            if (isFirstPlanOnTimeline()
+                    && (facts.primaryTimeline() != 1 || !goal.position().isZero())) {
                 actions.add(new SlotAction.Report(name, Notice.NOT_INHERITED, goal.position()));
             }
             actions.add(new SlotAction.CreateLogical(name, goal.decoding().get()));
@@ -232,7 +237,17 @@ public final class SlotPlanner {
             if (goal.position().after(slot.confirmed()) && !slot.active()) {
                 actions.add(new SlotAction.Advance(name, goal.position()));
             }
+        } else if (primary && isFirstPlanOnTimeline() && predatesAbandonedTimeline(slot)) {
+            actions.add(new SlotAction.Report(name, Notice.ABANDONED_TIMELINE, slot.confirmed()));
         }
+    }
+
+    /** The primary of that timeline may have created the slot again, and failed to publish that. */
+    private boolean predatesAbandonedTimeline(ReplicationSlot slot) {
+        return facts.primaryBranch()
+                .flatMap(Branch::skippedTimelineAt)
+                .filter(switchpoint -> !slot.confirmed().after(switchpoint))
+                .isPresent();
     }
 
     private void adjustPhysical(String name, Wanted goal, ReplicationSlot slot) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
@@ -67,6 +68,20 @@ class SlotPlannerTest {
     }
 
     @Test
+    void aSlotFromBeforeAnAbandonedTimelineIsReportedOnce() {
+        have("shop", false);
+        assertThat(onPrimary(branch(2, 1, 100))).isEmpty();
+        assertThat(onPrimary(branch(4, 2, 100)))
+                .containsExactly(report(Notice.ABANDONED_TIMELINE, CONFIRMED));
+        assertThat(onPrimary(branch(4, 2, 100))).isEmpty();
+
+        memory = SlotPlan.Memory.INITIAL;
+        assertThat(onPrimary(branch(4, 2, 99)))
+                .as("a restarted daemon finds that the consumer has read this timeline")
+                .isEmpty();
+    }
+
+    @Test
     void aSlotIsDroppedWithItsEntryButNotIfItWasCreatedByHand() {
         have("shop", false);
         assertThat(onPrimary(1)).isEmpty();
@@ -91,7 +106,7 @@ class SlotPlannerTest {
         onPrimary(1);
         document.put("standby_cluster", Map.of("host", "other"));
         assertThat(onPrimary(1)).isEmpty();
-        assertThat(plan("a", Role.STANDBY_LEADER, 0).actions())
+        assertThat(plan("a", Role.STANDBY_LEADER, Optional.empty()).actions())
                 .containsExactly(new SlotAction.Drop("orders"));
     }
 
@@ -126,14 +141,22 @@ class SlotPlannerTest {
     }
 
     private List<SlotAction> onPrimary(int timeline) {
-        return plan("a", Role.PRIMARY, timeline).actions();
+        return onPrimary(new Branch(timeline, List.of()));
+    }
+
+    private List<SlotAction> onPrimary(Branch branch) {
+        return plan("a", Role.PRIMARY, Optional.of(branch)).actions();
+    }
+
+    private static Branch branch(int timeline, int parent, int switchpoint) {
+        return new Branch(timeline, List.of(new Branch.Switchpoint(parent, new Lsn(switchpoint))));
     }
 
     private SlotPlan onStandby() {
-        return plan("b", Role.REPLICA, 0);
+        return plan("b", Role.REPLICA, Optional.empty());
     }
 
-    private SlotPlan plan(String me, Role role, int timeline) {
+    private SlotPlan plan(String me, Role role, Optional<Branch> branch) {
         ClusterView view =
                 ClusterCodec.view(Snapshot.empty(0))
                         .with(Optional.of("a"), new TreeMap<>())
@@ -145,7 +168,7 @@ class SlotPlannerTest {
                                 now,
                                 me,
                                 role,
-                                timeline,
+                                branch,
                                 true,
                                 DynamicConfig.settings(document).settings(),
                                 view,

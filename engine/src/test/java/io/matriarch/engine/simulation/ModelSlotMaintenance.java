@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
@@ -55,7 +56,8 @@ final class ModelSlotMaintenance {
         if (!settings.document().containsKey("slots") || settings.managesFailoverSlots()) {
             return;
         }
-        int timeline = role == Role.PRIMARY ? server.timeline().number() : 0;
+        Optional<Branch> branch =
+                role == Role.PRIMARY ? Optional.of(server.timeline().branch()) : Optional.empty();
         SlotPlan plan =
                 SlotPlanner.plan(
                         memory,
@@ -63,7 +65,7 @@ final class ModelSlotMaintenance {
                                 now,
                                 node.name(),
                                 role,
-                                timeline,
+                                branch,
                                 true,
                                 settings,
                                 view,
@@ -158,7 +160,8 @@ final class ModelSlotMaintenance {
         } else if (action instanceof SlotAction.Report it) {
             world.trace(node.name(), "reports slot " + name + ": " + it.notice());
             if (it.notice() == SlotAction.Notice.REPLACED
-                    || it.notice() == SlotAction.Notice.NOT_INHERITED) {
+                    || it.notice() == SlotAction.Notice.NOT_INHERITED
+                    || it.notice() == SlotAction.Notice.ABANDONED_TIMELINE) {
                 permanent.resynchronize(name, node);
             }
         }

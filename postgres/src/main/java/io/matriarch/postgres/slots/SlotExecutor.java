@@ -225,6 +225,11 @@ public final class SlotExecutor {
                             "logical replication slot '{}' is replaced, because it differs from its configuration; its consumer misses the changes after {} and must be resynchronized",
                             name,
                             report.position());
+            case ABANDONED_TIMELINE ->
+                    LOG.warn(
+                            "logical replication slot '{}' is at {}, from before a failover whose timeline was abandoned; if its consumer has connected to the primary of that timeline, it must be resynchronized",
+                            name,
+                            report.position());
             case NOT_INHERITED -> {
                 if (report.position().isZero()) {
                     LOG.warn(

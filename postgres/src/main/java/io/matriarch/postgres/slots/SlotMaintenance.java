@@ -1,5 +1,6 @@
 package io.matriarch.postgres.slots;
 
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotName;
@@ -38,7 +39,7 @@ public final class SlotMaintenance {
     private record Inputs(
             Settings settings,
             ClusterView view,
-            int primaryTimeline,
+            Optional<Branch> primaryBranch,
             boolean useSlots,
             Optional<ServerProcess> server,
             List<String> slotList) {}
@@ -77,14 +78,15 @@ public final class SlotMaintenance {
         this.fetcher = fetcher;
     }
 
-    /** See {@link SlotFacts} for the timeline. */
-    public void run(Settings settings, ClusterView view, int primaryTimeline) throws SQLException {
+    /** See {@link SlotFacts} for the branch. */
+    public void run(Settings settings, ClusterView view, Optional<Branch> primaryBranch)
+            throws SQLException {
         Optional<ServerProcess> running = tracker.postmaster();
         Inputs inputs =
                 new Inputs(
                         settings,
                         view,
-                        primaryTimeline,
+                        primaryBranch,
                         installation.get().config().useSlots(),
                         running,
                         overrides.failoverSlots().list().orElse(List.of()));
@@ -107,7 +109,7 @@ public final class SlotMaintenance {
                             System.nanoTime(),
                             installation.get().memberName(),
                             lifecycle.role(),
-                            primaryTimeline,
+                            primaryBranch,
                             inputs.useSlots(),
                             settings,
                             view,
@@ -121,7 +123,7 @@ public final class SlotMaintenance {
             memory = plan.memory();
             fetcher.run(plan.copies(), facts, server);
             new StandbySlotList(installation, tracker, overrides).createMissing(sql);
-            if (primaryTimeline > 0 && plan.actions().isEmpty() && facts.busy().isEmpty()) {
+            if (primaryBranch.isPresent() && plan.actions().isEmpty() && facts.busy().isEmpty()) {
                 settled = Optional.of(inputs);
             }
             if (Sql.usesWalSender(sql)) {
