@@ -123,12 +123,17 @@ class ReplayBlockersTest {
                         .copyDual(
                                 "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')");
                 a.sql("INSERT INTO t SELECT repeat('x', 1000000) FROM generate_series(1, 50)");
-                awaitEvent(b, "WalSenderWriteData");
+                Standbys.eventually().until(() -> waitsFor(b, "WalSenderWriteData"));
                 a.sql("DROP TABLE t");
-                a.sql("VACUUM pg_class");
+                // VACUUM removes nothing while another session has an older snapshot.
+                Standbys.eventually()
+                        .until(
+                                () -> {
+                                    a.sql("VACUUM pg_class");
+                                    return waitsFor(b, "ReplicationSlotDrop");
+                                });
                 a.sql("CREATE TABLE last ()");
                 Standbys.awaitReceived(a, b);
-                awaitEvent(b, "ReplicationSlotDrop");
 
                 assertThat(b.run(new PostgresAction.Promote(0)).describe())
                         .contains("did not exit");
@@ -148,9 +153,9 @@ class ReplayBlockersTest {
         assertThat(file).hasContent(before);
     }
 
-    private static void awaitEvent(Node node, String event) {
+    private static boolean waitsFor(Node node, String event) throws SQLException {
         String query = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = '" + event + "'";
-        Standbys.eventually().until(() -> node.sql(query).equals("1"));
+        return node.sql(query).equals("1");
     }
 
     private static Connection open(Node node, String database, String sql) throws SQLException {
