@@ -12,6 +12,7 @@ import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.port.RecoveryFacts;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ShutdownBlocker;
 import java.time.Duration;
@@ -124,9 +125,7 @@ final class AvailabilityChecks {
         if (s.paused() && !alive && !failing && s.local().systemId().isPresent()) {
             return Optional.of(
                     finding.withRemedy(
-                            Problems.procedureRemedy(s)
-                                    .orElse(
-                                            "the daemon starts PostgreSQL when maintenance mode ends")));
+                            Problems.procedureRemedy(s).orElseGet(this::maintenanceRemedy)));
         }
         return Optional.of(
                 finding.withRemedy(
@@ -135,6 +134,14 @@ final class AvailabilityChecks {
                                         .formatted(name)
                                 : "repair the cause on %s, whose log has the details; the daemon keeps retrying"
                                         .formatted(name)));
+    }
+
+    /** A crashed leader releases its lease in maintenance mode, so there is no handover. */
+    private String maintenanceRemedy() {
+        return s.local().recovery().filter(RecoveryFacts::crashed).isPresent() && s.unlocked()
+                ? "start PostgreSQL on %s before you resume; otherwise a failover follows, which can lose commits"
+                        .formatted(name)
+                : "the daemon starts PostgreSQL when maintenance mode ends";
     }
 
     private boolean awaitsBootstrap() {

@@ -5,6 +5,7 @@ import static io.matriarch.engine.decide.problems.Incident.onPrimary;
 import static io.matriarch.engine.decide.problems.Incident.onReplica;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.rules.Crashes;
 import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.ActionMemory.Failing;
 import io.matriarch.engine.decide.state.ConfirmedWal;
@@ -27,6 +28,7 @@ import io.matriarch.engine.port.BackupState.Phase;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DcsDiagnosis.State;
 import io.matriarch.engine.port.Fault;
+import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure.Cause;
 import io.matriarch.engine.port.ServerDiagnostics.ShutdownBlocker.Kind;
@@ -861,6 +863,18 @@ class ProblemChecksTest {
                 .extracting(Problem::code)
                 .contains("replay_blocked")
                 .doesNotContain("not_streaming");
+    }
+
+    @Test
+    void aPrimaryThatHasCrashedInMaintenanceModeMustBeStartedBeforeResuming() {
+        LocalState crashed = Crashes.crashed(1).now().local();
+
+        assertThat(new Incident(Situations.member().local(crashed).paused()).after(A_WHILE))
+                .filteredOn(problem -> problem.code().equals("postgres_down"))
+                .singleElement()
+                .extracting(Problem::remedy)
+                .asString()
+                .startsWith("start PostgreSQL on a before you resume");
     }
 
     @Test
