@@ -12,6 +12,7 @@ import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.loop.Event;
 import io.matriarch.engine.decide.loop.HaLoop;
 import io.matriarch.engine.decide.loop.Step;
+import io.matriarch.engine.decide.state.CrashMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
@@ -351,6 +352,17 @@ class CrashHandoverRulesTest {
     @MethodSource("lostLeases")
     void aFencedLeaderRequestsTheLeaseOnlyToHandOver(String why, Situations s, boolean requests) {
         assertThat(s.decide().message().contains("lease for a crash handover")).isEqualTo(requests);
+    }
+
+    @Test
+    void aFencedLeaderWaitsOnlyTwoSecondsForASlowMember() {
+        Situation s = fenced().slowPeer("c").now();
+        assertThat(Decider.decide(s).rule()).isEqualTo(129);
+
+        CrashMemory.Attempt old =
+                CrashMemory.Attempt.begin(s.now() - Duration.ofSeconds(2).toNanos());
+        Memory waited = s.memory().withCrash(it -> it.withAttempt(Optional.of(old)));
+        assertThat(Decider.decide(s.withMemory(waited)).rule()).isNotEqualTo(129);
     }
 
     /** The lease of the crashed leader has expired. */
