@@ -70,9 +70,7 @@ final class AccessControl {
         if (stranger) {
             return Optional.of(Response.text(403, "Access is denied"));
         }
-        if (config.certFile().isPresent()
-                && List.of("optional", "required").contains(config.verifyClient())
-                && !request.verifiedClient()) {
+        if (config.verifiesClients() && !request.verifiedClient()) {
             return Optional.of(Response.text(403, "client certificate required"));
         }
         return password(request);

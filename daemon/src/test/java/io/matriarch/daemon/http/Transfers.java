@@ -6,8 +6,6 @@ import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.Placement;
-import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.HandoverWal;
 import io.matriarch.engine.port.PostgresAction;
@@ -42,28 +40,7 @@ final class Transfers {
     private Transfers() {}
 
     static Member member(String name, String url) {
-        return new Member(
-                name,
-                Optional.empty(),
-                Optional.of(url),
-                "running",
-                Optional.empty(),
-                Optional.empty(),
-                Tags.NONE,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                1,
-                true,
-                Map.of(),
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Placement.NONE,
-                Optional.empty());
+        return Member.answeringAt(name, Optional.of(url));
     }
 
     static RestClient client(String password) {

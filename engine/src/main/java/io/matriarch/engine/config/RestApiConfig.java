@@ -47,6 +47,11 @@ public record RestApiConfig(
         return (certFile.isPresent() ? "https" : "http") + "://" + connectAddress + "/patroni";
     }
 
+    /** Whether a request that changes something needs a client certificate. */
+    public boolean verifiesClients() {
+        return certFile.isPresent() && List.of("optional", "required").contains(verifyClient);
+    }
+
     @Override
     public String toString() {
         return "RestApiConfig[" + listen + "]";

@@ -30,32 +30,6 @@ public record ElectionReport(
         Optional<String> path,
         Optional<Set<String>> logicalSlots,
         Optional<Set<String>> physicalSlots) {
-    /** The report of a release that has no crash handover. */
-    public ElectionReport(
-            String id,
-            Optional<Term> term,
-            Optional<WalPosition> wal,
-            boolean hasData,
-            boolean mayWrite,
-            boolean abstains,
-            boolean diverged,
-            boolean recovering,
-            Optional<String> path,
-            Optional<Set<String>> logicalSlots) {
-        this(
-                id,
-                term,
-                wal,
-                hasData,
-                mayWrite,
-                abstains,
-                diverged,
-                recovering,
-                path,
-                logicalSlots,
-                Optional.empty());
-    }
-
     /** The release that added the path also introduced the final position. */
     public boolean knowsFinalPosition() {
         return path.isPresent();

@@ -17,7 +17,6 @@ import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Version;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -173,10 +172,7 @@ final class Configuration {
     /** The REST API enforces these conditions. The core only needs to know of them beforehand. */
     private static Optional<String> walTransferObstacle(
             RestApiConfig api, PostgresConfig postgres) {
-        boolean certificates =
-                api.certFile().isPresent()
-                        && List.of("optional", "required").contains(api.verifyClient());
-        if (api.username().isEmpty() && !certificates) {
+        if (api.username().isEmpty() && !api.verifiesClients()) {
             return Optional.of("its REST API has no authentication");
         }
         if (postgres.replication().password().filter(it -> !it.isEmpty()).isEmpty()) {

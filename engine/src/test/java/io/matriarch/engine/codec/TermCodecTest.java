@@ -165,6 +165,7 @@ class TermCodecTest {
                         false,
                         false,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
         String response =
                 Json.compact(

@@ -302,6 +302,7 @@ class HealthChecksTest {
                         diverged,
                         false,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
     }
 

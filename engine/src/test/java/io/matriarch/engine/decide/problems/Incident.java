@@ -282,6 +282,7 @@ final class Incident {
                                     false,
                                     false,
                                     Optional.empty(),
+                                    Optional.empty(),
                                     Optional.empty());
                     peers.put(
                             name,

@@ -846,6 +846,7 @@ public final class Situations {
                         false,
                         false,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
         PeerStatus status =
                 new PeerStatus(
@@ -1045,6 +1046,7 @@ public final class Situations {
                         false,
                         false,
                         path,
+                        Optional.empty(),
                         Optional.empty()));
     }
 

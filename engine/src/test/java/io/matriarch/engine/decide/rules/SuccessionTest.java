@@ -234,6 +234,7 @@ class SuccessionTest {
                                 false,
                                 recovering,
                                 Optional.empty(),
+                                Optional.empty(),
                                 Optional.empty()));
     }
 

@@ -127,6 +127,7 @@ class UnfencedPrimaryRulesTest {
                         false,
                         false,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
         Situations situation =
                 besideB(ServerState.UNKNOWN, Map.of("b", secondsAgo(1))).reporting("b", mayWrite);
