@@ -169,7 +169,12 @@ public final class SlotPlanner {
         ReplicationSlot slot = facts.slots().get(name);
         if (slot == null) {
             create(name, goal);
-        } else if (!slot.decoding().equals(goal.decoding())) {
+            return;
+        }
+        if (primary && isFirstPlanOnTimeline() && predatesAbandonedTimeline(slot)) {
+            actions.add(new SlotAction.Report(name, Notice.ABANDONED_TIMELINE, slot.confirmed()));
+        }
+        if (!slot.decoding().equals(goal.decoding())) {
             replace(name, goal, slot);
         } else if (slot.decoding().isPresent()) {
             adjustLogical(name, goal, slot);
@@ -237,8 +242,6 @@ public final class SlotPlanner {
             if (goal.position().after(slot.confirmed()) && !slot.active()) {
                 actions.add(new SlotAction.Advance(name, goal.position()));
             }
-        } else if (primary && isFirstPlanOnTimeline() && predatesAbandonedTimeline(slot)) {
-            actions.add(new SlotAction.Report(name, Notice.ABANDONED_TIMELINE, slot.confirmed()));
         }
     }
 
@@ -246,7 +249,9 @@ public final class SlotPlanner {
     private boolean predatesAbandonedTimeline(ReplicationSlot slot) {
         return facts.primaryBranch()
                 .flatMap(Branch::skippedTimelineAt)
-                .filter(switchpoint -> !slot.confirmed().after(switchpoint))
+                .filter(
+                        switchpoint ->
+                                slot.decoding().isPresent() && !slot.confirmed().after(switchpoint))
                 .isPresent();
     }
 

@@ -1,6 +1,8 @@
 package io.matriarch.engine.simulation;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 /** I16: the guardian is given no later date than is proven, and has one while writes are taken. */
@@ -9,11 +11,19 @@ final class GuardianChecks implements Observer, World.Watcher {
 
     private final Cluster cluster;
     private final Leases leases;
+    private final Map<Node, Duration> ttlAtRenewal = new HashMap<>();
     private long sampledAt;
 
     GuardianChecks(Cluster cluster, Leases leases) {
         this.cluster = cluster;
         this.leases = leases;
+    }
+
+    @Override
+    public void answered(Node node, StoreCall.Operation operation) {
+        if (operation.proves() > 0) {
+            ttlAtRenewal.put(node, ttl(node));
+        }
     }
 
     @Override
@@ -58,11 +68,22 @@ final class GuardianChecks implements Observer, World.Watcher {
 
     /** A leader must arm its guardian before its member key says that the pause has ended. */
     private boolean mayBeInPause(Node node) {
-        boolean resumed =
-                node.announcesFencing() && leases.toldUntil(node) > cluster.world().nanos();
+        boolean resumed = node.announcesFencing() && hasLease(node);
         return !resumed
                 && (cluster.store().pausedWithin(Checks.PAUSE_GRACE)
                         || node.sawPauseWithin(Checks.RESUME_GRACE));
+    }
+
+    /** A lower ttl shortens the lease at once, so the member may have none until it renews it. */
+    private boolean hasLease(Node node) {
+        return leases.toldUntil(node) > cluster.world().nanos()
+                && ttl(node).compareTo(ttlAtRenewal.get(node)) >= 0;
+    }
+
+    private static Duration ttl(Node node) {
+        return node.control()
+                .map(it -> it.report().settings().dcsTiming().ttl())
+                .orElse(Duration.ZERO);
     }
 
     @Override
