@@ -1,8 +1,6 @@
 package io.matriarch.engine.simulation;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 
 /** I16: the guardian is given no later date than is proven, and has one while writes are taken. */
@@ -11,19 +9,11 @@ final class GuardianChecks implements Observer, World.Watcher {
 
     private final Cluster cluster;
     private final Leases leases;
-    private final Map<Node, Duration> ttlAtRenewal = new HashMap<>();
     private long sampledAt;
 
     GuardianChecks(Cluster cluster, Leases leases) {
         this.cluster = cluster;
         this.leases = leases;
-    }
-
-    @Override
-    public void answered(Node node, StoreCall.Operation operation) {
-        if (operation.proves() > 0) {
-            ttlAtRenewal.put(node, ttl(node));
-        }
     }
 
     @Override
@@ -74,16 +64,10 @@ final class GuardianChecks implements Observer, World.Watcher {
                         || node.sawPauseWithin(Checks.RESUME_GRACE));
     }
 
-    /** A lower ttl shortens the lease at once, so the member may have none until it renews it. */
+    /** A member ignores a renewal that was under way when its lease expired in maintenance mode. */
     private boolean hasLease(Node node) {
         return leases.toldUntil(node) > cluster.world().nanos()
-                && ttl(node).compareTo(ttlAtRenewal.get(node)) >= 0;
-    }
-
-    private static Duration ttl(Node node) {
-        return node.control()
-                .map(it -> it.report().settings().dcsTiming().ttl())
-                .orElse(Duration.ZERO);
+                && node.control().orElseThrow().report().holdsLease();
     }
 
     @Override

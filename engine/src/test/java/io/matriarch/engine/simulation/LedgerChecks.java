@@ -166,7 +166,15 @@ final class LedgerChecks implements Observer, World.Watcher {
 
     /** A deposed primary that hangs has written nothing beside its successor. */
     private boolean isDeposedOrHung(Loss loss) {
-        return exemptions.splitBrainOf(loss).isPresent() || !loss.primary().server().takesWrites();
+        return exemptions.splitBrainOf(loss).isPresent()
+                || isDeposedInMaintenance(loss)
+                || !loss.primary().server().takesWrites();
+    }
+
+    /** The operator can restart such a primary, which begins a new session but replaces nothing. */
+    private boolean isDeposedInMaintenance(Loss loss) {
+        return unfenced.reason(loss.primary()).equals(Optional.of(Assumption.MAINTENANCE_MODE))
+                && loss.primary().server().timeline().number() < loss.batch().branch.number();
     }
 
     private void report(Loss loss) {
