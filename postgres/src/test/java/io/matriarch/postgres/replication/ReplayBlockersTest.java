@@ -122,18 +122,14 @@ class ReplayBlockersTest {
                         .getCopyAPI()
                         .copyDual(
                                 "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')");
-                a.sql("INSERT INTO t SELECT repeat('x', 1000000) FROM generate_series(1, 50)");
-                Standbys.eventually().until(() -> waitsFor(b, "WalSenderWriteData"));
+                // The rest of a smaller row can fit into the socket, and the error after it.
+                a.sql("INSERT INTO t VALUES (repeat('x', 50000000))");
+                awaitEvent(b, "WalSenderWriteData");
                 a.sql("DROP TABLE t");
-                // VACUUM removes nothing while another session has an older snapshot.
-                Standbys.eventually()
-                        .until(
-                                () -> {
-                                    a.sql("VACUUM pg_class");
-                                    return waitsFor(b, "ReplicationSlotDrop");
-                                });
+                a.sql("VACUUM pg_class");
                 a.sql("CREATE TABLE last ()");
                 Standbys.awaitReceived(a, b);
+                awaitEvent(b, "ReplicationSlotDrop");
 
                 assertThat(b.run(new PostgresAction.Promote(0)).describe())
                         .contains("did not exit");
@@ -153,9 +149,9 @@ class ReplayBlockersTest {
         assertThat(file).hasContent(before);
     }
 
-    private static boolean waitsFor(Node node, String event) throws SQLException {
+    private static void awaitEvent(Node node, String event) {
         String query = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = '" + event + "'";
-        return node.sql(query).equals("1");
+        Standbys.eventually().until(() -> node.sql(query).equals("1"));
     }
 
     private static Connection open(Node node, String database, String sql) throws SQLException {
