@@ -256,6 +256,11 @@ final class MeantDifferences {
                             "--validate-config",
                             "[+-] log.level LOUD didn't pass validation: .*",
                             "gives the line, the column and the allowed values for each problem"),
+                    better(
+                            Section.DAEMON,
+                            "--validate-config",
+                            "- |\\+ warning: .* has only loopback addresses, .*",
+                            "warns of an address that other members cannot reach"),
                     better(Section.DAEMON, "--print", "[+-] +password: .*", "hides passwords"),
                     better(
                             Section.DAEMON,
