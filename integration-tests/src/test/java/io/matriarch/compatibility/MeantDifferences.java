@@ -258,7 +258,7 @@ final class MeantDifferences {
                             "gives the line, the column and the allowed values for each problem"),
                     better(
                             Section.DAEMON,
-                            "--validate-config",
+                            "--validate-config|--print",
                             "- |\\+ warning: .* has only loopback addresses, .*",
                             "warns of an address that other members cannot reach"),
                     better(Section.DAEMON, "--print", "[+-] +password: .*", "hides passwords"),
