@@ -43,7 +43,7 @@ record BackupChecks(Facts facts, BackupSection section, ApplyPlan plan) {
                         "%s backs up a cluster with this name to %s, which would stop; choose another host or cluster name, or use --overwrite if that cluster is gone"
                                 .formatted(host, host.get(Fact.REPOSITORY)));
             }
-            if (host.has(Fact.CRON) && !host.has(Fact.CHECKSUMS)) {
+            if (host.has(Fact.CRON) && !host.files().exist()) {
                 plan.warn(
                         "%s on %s runs pgBackRest; remove this cluster's jobs there, because they expire backups by their own rules",
                         host.get(Fact.CRON).replace("\n", ", "), host);

@@ -3,15 +3,10 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.engine.restore.PgBackRestInfo;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,11 +22,7 @@ record BackupHost(
         UNREACHABLE,
         /** What is missing on the host, one line for each. */
         ERROR,
-        /** The output of {@code sha256sum} for the backup files. */
-        CHECKSUMS,
-        /** The same, from when they were installed. */
-        INSTALLED_CHECKSUMS,
-        /** Of the directory with these files. It is the same under each name of the host. */
+        /** Of the directory with the backup files. It is the same under each name of the host. */
         DIRECTORY_ID,
         /** The location of the repository in the installed files. */
         REPOSITORY,
@@ -85,8 +76,8 @@ record BackupHost(
         return wanted.filter(BackupFiles::accessesStorage).isPresent();
     }
 
-    Map<String, String> files() {
-        return wanted.map(BackupFiles::all).orElse(Map.of());
+    HostFiles files() {
+        return HostFiles.of(wanted.map(BackupFiles::all).orElse(Map.of()), values);
     }
 
     RepositoryListing listing() {
@@ -103,47 +94,20 @@ record BackupHost(
                         PgBackRestInfo.cause(get(Fact.UNREACHABLE) + get(Fact.UNREADABLE)));
     }
 
-    /** The paths of the files to create, replace or delete. */
-    List<String> changes() {
-        Map<String, String> present = checksums(Fact.CHECKSUMS);
-        Map<String, String> files = files();
-        return Stream.concat(files.keySet().stream(), present.keySet().stream())
-                .distinct()
-                .filter(
-                        it ->
-                                !files.containsKey(it)
-                                        || !sha256(files.get(it)).equals(present.get(it)))
-                .sorted()
-                .toList();
-    }
-
-    /** The changes that would undo a manual edit. */
-    List<String> edits() {
-        Map<String, String> present = checksums(Fact.CHECKSUMS);
-        Map<String, String> installed = checksums(Fact.INSTALLED_CHECKSUMS);
-        return changes().stream()
-                .filter(it -> installed.containsKey(it) && present.containsKey(it))
-                .filter(it -> !installed.get(it).equals(present.get(it)))
-                .toList();
-    }
-
     boolean keepsConfig() {
-        return changes().stream().noneMatch(it -> it.endsWith("/" + BackupSection.CONFIG));
+        return files().changes().stream().noneMatch(it -> it.endsWith("/" + BackupSection.CONFIG));
     }
 
     /** Whether this member's new files would not fit those that the repository host has now. */
     boolean changesProtocol() {
         return isMember()
-                && has(Fact.CHECKSUMS)
+                && files().exist()
                 && (!keepsConfig()
-                        || changes().stream().anyMatch(it -> it.endsWith("/tls-ca.crt")));
+                        || files().changes().stream().anyMatch(it -> it.endsWith("/tls-ca.crt")));
     }
 
     boolean needsInstall() {
-        return !has(Fact.UNREACHABLE)
-                && (!changes().isEmpty()
-                        || has(Fact.SERVER_DUE)
-                        || !get(Fact.CHECKSUMS).equals(get(Fact.INSTALLED_CHECKSUMS)));
+        return !has(Fact.UNREACHABLE) && (!files().areCurrent() || has(Fact.SERVER_DUE));
     }
 
     /** Installing the files for another repository stops the backup timer. */
@@ -154,27 +118,11 @@ record BackupHost(
                                 .equals(wanted.orElseThrow().section().repository().location());
         return !has(Fact.UNREACHABLE)
                 && (moves
-                        || files().keySet().stream()
+                        || files().wanted().keySet().stream()
                                 .anyMatch(
                                         it ->
                                                 it.endsWith(".timer")
                                                         && !get(Fact.TIMERS).contains(it)));
-    }
-
-    private Map<String, String> checksums(Fact fact) {
-        return get(fact)
-                .lines()
-                .map(line -> line.split(" {2}", 2))
-                .collect(Collectors.toMap(line -> line[1], line -> line[0]));
-    }
-
-    static String sha256(String text) {
-        try {
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime has no SHA-256", e);
-        }
     }
 
     /** Shows no secret. */

@@ -11,7 +11,6 @@ import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,9 +87,8 @@ final class BackupSteps {
 
         private static Map<String, String> install(StepRunner runner, BackupHost host) {
             Repository repository = host.wanted().orElseThrow().section().repository();
-            List<String> arguments = new ArrayList<>();
-            arguments.add(host.isMember() ? "" : repository.directory().orElseThrow());
-            host.files().forEach((path, text) -> arguments.addAll(List.of(path, text)));
+            String directory = host.isMember() ? "" : repository.directory().orElseThrow();
+            List<String> arguments = host.files().arguments(directory, repository.location());
             return BackupHost.call(
                     runner.ssh(),
                     runner.facts().files().cluster(),
@@ -109,7 +107,7 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            call(runner, hosts, "install", "");
+            call(runner, hosts, "remove");
         }
     }
 
@@ -135,6 +133,7 @@ final class BackupSteps {
                                             .map(
                                                     name ->
                                                             host.files()
+                                                                    .wanted()
                                                                     .get(
                                                                             BackupFiles.path(
                                                                                     cluster, name)))

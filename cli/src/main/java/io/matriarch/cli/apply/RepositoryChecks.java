@@ -33,14 +33,14 @@ record RepositoryChecks(BackupSetup setup, ApplyPlan plan) {
     }
 
     private void checkFiles(BackupHost host) {
-        for (String file : host.edits()) {
+        for (String file : host.files().edits()) {
             plan.edits.add(
                     "%s on %s was edited; move the edit to the section \"backup\" or a systemd drop-in, and use --overwrite"
                             .formatted(file, host));
         }
-        if (host.has(Fact.CHECKSUMS) && host.wanted().isPresent()) {
-            for (String file : host.changes()) {
-                String verb = host.files().containsKey(file) ? "new " : "remove ";
+        if (host.files().exist() && host.wanted().isPresent()) {
+            for (String file : host.files().changes()) {
+                String verb = host.files().wanted().containsKey(file) ? "new " : "remove ";
                 plan.changes
                         .computeIfAbsent(
                                 verb + Path.of(file).getFileName(), any -> new ArrayList<>())

@@ -1,10 +1,10 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.Scripts;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,15 +69,11 @@ record Ssh(SshConnections connections, Path configDir, Duration timeout) {
     }
 
     /** In braces, so that a call that arrives in part does not run. */
-    private String script(List<String> scripts, String function, List<String> arguments)
-            throws IOException {
-        StringBuilder text = new StringBuilder();
-        for (String name : Stream.concat(Stream.of("host.sh"), scripts.stream()).toList()) {
-            try (InputStream functions = Ssh.class.getResourceAsStream(name)) {
-                text.append(new String(functions.readAllBytes(), StandardCharsets.UTF_8));
-            }
-        }
-        return text
+    private String script(List<String> scripts, String function, List<String> arguments) {
+        return Stream.concat(Stream.of("host.sh"), scripts.stream())
+                        .map(name -> Scripts.read(Ssh.class, name))
+                        .collect(Collectors.joining())
+                + Scripts.putFile()
                 + Stream.concat(Stream.of(configDir.toString(), function), arguments.stream())
                         .map(word -> "'" + word.replace("'", "'\\''") + "'")
                         .collect(Collectors.joining(" ", "{ main ", "; exit; } </dev/null\n"));

@@ -25,11 +25,15 @@ record VirtualIpHost(Map<String, String> facts) {
 
     /** The address that the installed service manages. */
     Optional<String> installedAddress() {
-        return KeepalivedService.addressIn(get("files"));
+        return KeepalivedService.addressIn(get("unit"));
     }
 
     boolean runs(KeepalivedService service) {
-        return has("running") && get("files").equals(String.join("", service.files()).strip());
+        return has("running") && HostFiles.of(service.files(), facts).areCurrent();
+    }
+
+    boolean hasFiles() {
+        return HostFiles.of(Map.of(), facts).exist();
     }
 
     /** Why the running service cannot add the address, as a message about that member. */

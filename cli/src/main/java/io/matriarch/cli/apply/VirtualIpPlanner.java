@@ -138,7 +138,7 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
     /** A host that stays under another name or address keeps its service. */
     @Override
     public void beforeRetiring(HostFacts host, ApplyPlan plan) {
-        if (on(host).has("files")
+        if (on(host).hasFiles()
                 && facts.nodes().stream()
                         .noneMatch(node -> node.host().identity().equals(host.identity()))) {
             plan.add(new VirtualIpSteps.Remove(List.of(host.address())));
@@ -149,7 +149,7 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
     public void afterMembers(ApplyPlan plan) {
         List<String> unwanted =
                 facts.nodes().stream()
-                        .filter(node -> on(node.host()).has("files") && service(node).isEmpty())
+                        .filter(node -> on(node.host()).hasFiles() && service(node).isEmpty())
                         .map(node -> node.spec().host())
                         .toList();
         if (!unwanted.isEmpty()) {

@@ -36,8 +36,10 @@ final class VirtualIpSteps {
         }
 
         private Optional<String> install(StepRunner runner, Node node) {
-            List<String> files = services.get(node.name()).files();
-            return call(runner, node.spec().host(), "install_virtual_ip", files)
+            KeepalivedService service = services.get(node.name());
+            List<String> arguments =
+                    HostFiles.of(service.files(), Map.of()).arguments(service.ip().host());
+            return call(runner, node.spec().host(), "install_virtual_ip", arguments)
                     .serviceError(node.name());
         }
     }
@@ -50,7 +52,7 @@ final class VirtualIpSteps {
 
         @Override
         public void run(StepRunner runner) {
-            AtOnce.ask(hosts, host -> call(runner, host, "remove_virtual_ip", List.of()));
+            AtOnce.ask(hosts, host -> call(runner, host, "install_set", List.of()));
         }
     }
 

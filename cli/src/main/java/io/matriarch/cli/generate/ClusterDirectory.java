@@ -6,8 +6,6 @@ import io.matriarch.engine.config.value.Problem;
 import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -23,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /**
@@ -293,12 +292,12 @@ public final class ClusterDirectory {
     private static String installer(ClusterSpec cluster, ClusterNode node) throws IOException {
         String mounts =
                 SystemdUnit.mounts(new ClusterConfigs(cluster).ofNode(node, cluster.configDir()));
-        try (InputStream script = ClusterDirectory.class.getResourceAsStream(INSTALLER)) {
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8)
-                    .replace("@TARGET@", cluster.configDir().toString())
-                    .replace("@ROLE@", node.witness() ? "witness" : "member")
-                    .replace("@MOUNTS@", mounts.replace("'", "'\\''"));
-        }
+        return Scripts.read(ClusterDirectory.class, INSTALLER)
+                .replaceFirst(
+                        "# shellcheck source=.*\n.*\n", Matcher.quoteReplacement(Scripts.putFile()))
+                .replace("@TARGET@", cluster.configDir().toString())
+                .replace("@ROLE@", node.witness() ? "witness" : "member")
+                .replace("@MOUNTS@", mounts.replace("'", "'\\''"));
     }
 
     private static List<String> hosts(ClusterSpec cluster, ClusterNode node) {

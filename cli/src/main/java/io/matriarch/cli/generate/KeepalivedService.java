@@ -1,11 +1,7 @@
 package io.matriarch.cli.generate;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -16,6 +12,8 @@ import java.util.regex.Pattern;
  * @param dataDir of the host's PostgreSQL
  */
 public record KeepalivedService(VirtualIp ip, String dataDir) {
+    static final String DIRECTORY = "/etc/matriarch-virtual-ip/";
+
     private static final Pattern ADDRESS = Pattern.compile("Description=Virtual IP address (\\S+)");
 
     private static final String UNIT =
@@ -82,13 +80,13 @@ public record KeepalivedService(VirtualIp ip, String dataDir) {
             }
             """;
 
-    /** The address of the service that has these files. */
-    public static Optional<String> addressIn(String files) {
-        return ADDRESS.matcher(files).results().map(found -> found.group(1)).findFirst();
+    /** The address of the service that has this unit. */
+    public static Optional<String> addressIn(String unit) {
+        return ADDRESS.matcher(unit).results().map(found -> found.group(1)).findFirst();
     }
 
-    /** The texts of the systemd unit, {@code keepalived.conf}, {@code run} and {@code data_dir}. */
-    public List<String> files() {
+    /** The contents by their absolute paths. */
+    public Map<String, String> files() {
         // With the longest prefix, the address is never the source of an outgoing connection.
         String address = ip.host() + (ip.isIpv6() ? "/128" : "/32");
         byte[] bytes = ip.address().getAddress();
@@ -99,19 +97,14 @@ public record KeepalivedService(VirtualIp ip, String dataDir) {
                         : "vrrp_mcast_group4 239.112.%d.%d"
                                 .formatted(bytes[2] & 0xff, bytes[3] & 0xff);
         int routerId = 1 + Math.floorMod(Arrays.hashCode(bytes), 255);
-        return List.of(
+        return Map.of(
+                "/etc/systemd/system/matriarch-virtual-ip.service",
                 UNIT.formatted(ip.host(), address),
+                DIRECTORY + "keepalived.conf",
                 CONFIG.formatted(group, routerId, address),
-                script(),
+                DIRECTORY + "run",
+                Scripts.read(KeepalivedService.class, "virtual-ip-service.sh"),
+                DIRECTORY + "data_dir",
                 dataDir + "\n");
-    }
-
-    private static String script() {
-        try (InputStream text =
-                KeepalivedService.class.getResourceAsStream("virtual-ip-service.sh")) {
-            return new String(text.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("could not read the built-in script", e);
-        }
     }
 }

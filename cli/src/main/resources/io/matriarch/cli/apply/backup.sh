@@ -1,15 +1,18 @@
 #!/bin/sh
 # The functions for the section "backup" of cluster.yml. They are read after host.sh, which sets $target and $work.
-# shellcheck disable=SC2154
+# shellcheck disable=SC2154,SC2034
 
 # backup CLUSTER FUNCTION ARGUMENT...
 backup() {
     stanza=$1 function=$2
     directory=$target/backup-$stanza
     tool_config=$directory/pgbackrest.conf
-    checksums=$directory/.sha256
     units=matriarch-$stanza
     server=$units-pgbackrest.service
+    prefix=/etc/systemd/system/$units
+    set_directory=$directory set_group=postgres set_service=$server
+    set_paths="$prefix-backup.timer $prefix-backup.service $prefix-restore-test.timer $prefix-restore-test.service $prefix-pgbackrest.service
+        $tool_config $directory/matriarchctl.yml $directory/cluster-ca.crt $directory/tls-ca.crt $directory/tls.pem"
     shift 2
     "backup_$function" "$@"
 }
@@ -23,15 +26,6 @@ tool() {
     as_postgres pgbackrest --config="$tool_config" --stanza="$stanza" --log-level-console=off --log-level-stderr=warn "$@"
 }
 
-# The generated files that exist.
-backup_files() {
-    for file in "$directory"/pgbackrest.conf "$directory"/matriarchctl.yml "$directory"/cluster-ca.crt "$directory"/tls-ca.crt \
-        "$directory"/tls.pem "/etc/systemd/system/$units"-backup.timer "/etc/systemd/system/$units"-backup.service \
-        "/etc/systemd/system/$units"-restore-test.timer "/etc/systemd/system/$units"-restore-test.service "/etc/systemd/system/$server"; do
-        [ ! -f "$file" ] || echo "$file"
-    done
-}
-
 is_on() {
     systemctl --quiet is-active "$1" && systemctl --quiet is-enabled "$1"
 }
@@ -41,9 +35,8 @@ backup_facts() {
     # The repository can be on a mount that hangs. That must not block this call or later ones.
     exec 9<&-
     limit=30
-    backup_files | xargs -r sha256sum | fact checksums
+    set_facts
     [ ! -e "$directory" ] || stat -c "%d %i $(cat /proc/sys/kernel/random/boot_id)" "$directory" | fact directory_id
-    [ ! -e "$checksums" ] || fact installed_checksums <"$checksums"
     [ ! -e "$tool_config" ] || sed -n 's/^# Repository: //p' "$tool_config" | fact repository
     [ ! -e "$tool_config" ] || sed -n 's/^repo1-host=//p' "$tool_config" | fact repository_host
     [ ! -e "$directory/cluster-ca.crt" ] || fact cluster_ca <"$directory/cluster-ca.crt"
@@ -60,7 +53,7 @@ backup_facts() {
     fi
     pgbackrest version | fact version
     grep -rlsE '^[^#]*pgbackrest ' /etc/crontab /etc/cron.d /var/spool/cron | fact cron
-    for timer in $(backup_files | grep '\.timer$'); do
+    for timer in $(set_files | grep '\.timer$'); do
         ! is_on "${timer##*/}" || echo "$timer" | fact timers
     done
     [ -z "$1" ] || server_facts "$1"
@@ -127,48 +120,19 @@ list_repository() {
     fi
 }
 
-# stop_timer_for_other_repository NEW_CONFIG: a stopped timer tells a repeated run that the first backup is still due
-stop_timer_for_other_repository() {
-    if [ -e "/etc/systemd/system/$units-backup.timer" ] && ! grep -qsxF "$(grep '^# Repository: ' "$1")" "$tool_config"; then
-        systemctl --quiet disable --now "$units-backup.timer"
-    fi
-}
-
-# backup_install REPOSITORY_DIRECTORY (PATH CONTENT)...: also removes the generated files that are not named
+# backup_install REPOSITORY_DIRECTORY LOCATION (PATH CONTENT)...
 backup_install() {
     [ -z "$1" ] || [ -e "$1" ] || install -d -m 750 -o postgres -g postgres "$1"
-    shift
-    # Without checksums, the next run repeats this step, and treats no file as edited.
-    rm -f "$checksums"
-    : >"$work/wanted"
-    [ $# = 0 ] || (umask 022 && mkdir -p "$directory")
-    while [ $# -gt 0 ]; do
-        printf %s "$2" >"$work/file"
-        [ "$1" != "$tool_config" ] || stop_timer_for_other_repository "$work/file"
-        case $1 in
-            /etc/systemd/*) install -m 644 "$work/file" "$1.new" ;;
-            *) install -m 640 -g postgres "$work/file" "$1.new" ;;
-        esac
-        sync "$1.new"
-        mv -f "$1.new" "$1"
-        echo "$1" >>"$work/wanted"
-        shift 2
-    done
-    for file in $(backup_files | grep -vxFf "$work/wanted"); do
-        case $file in /etc/systemd/*) systemctl --quiet disable --now "${file##*/}" ;; esac
-        rm "$file"
-    done
-    systemctl daemon-reload
-    if [ -e "/etc/systemd/system/$server" ]; then
-        systemctl --quiet enable "$server"
-        systemctl restart "$server" || fail "$(journalctl --unit "$server" --lines 10 --output cat)"
+    # A stopped timer tells a repeated run that the first backup in a new repository is still due.
+    if [ -e "$prefix-backup.timer" ] && ! grep -qsxF "# Repository: $2" "$tool_config"; then
+        systemctl --quiet disable --now "$units-backup.timer"
     fi
-    if [ -s "$work/wanted" ]; then
-        backup_files | xargs sha256sum >"$checksums.new"
-        mv "$checksums.new" "$checksums"
-    elif [ -d "$directory" ]; then
-        rmdir --ignore-fail-on-non-empty "$directory"
-    fi
+    shift 2
+    install_set "$@"
+}
+
+backup_remove() {
+    install_set
 }
 
 backup_create_probe() {
@@ -204,7 +168,7 @@ backup_check_archiving() {
 backup_take() {
     # Other calls need not wait for the backup.
     exec 9<&-
-    systemctl start "$units-backup.service" || fail "$(journalctl --unit "$units-backup.service" --lines 15 --output cat)"
+    systemctl start "$units-backup.service" || fail_with_log "$units-backup.service"
     list_repository
 }
 
@@ -215,5 +179,5 @@ backup_take_now() {
 }
 
 backup_start_timers() {
-    backup_files | sed -n 's|.*/\(.*\.timer\)$|\1|p' | xargs systemctl --quiet enable --now
+    set_files | sed -n 's|.*/\(.*\.timer\)$|\1|p' | xargs systemctl --quiet enable --now
 }

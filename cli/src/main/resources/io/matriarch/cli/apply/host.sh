@@ -203,8 +203,61 @@ install_files() {
     rm -f "$target/.reload-due"
 }
 
+# A file set is the files and units of one feature; see HostFiles. Its script sets these variables:
+#   set_directory  has the files that are not units, and .sha256 with the checksums of all files as they were installed
+#   set_paths      each file that the set can have
+#   set_group      may read the files in that directory; empty if anyone may
+#   set_service    is restarted after an installation, if the set has it
+set_directory='' set_paths='' set_group='' set_service=''
+
+set_files() {
+    for file in $set_paths; do
+        [ ! -f "$file" ] || echo "$file"
+    done
+}
+
+set_facts() {
+    set_files | xargs -r sha256sum | fact checksums
+    [ ! -e "$set_directory/.sha256" ] || fact installed_checksums <"$set_directory/.sha256"
+}
+
+# install_set (PATH CONTENT)...: also removes the files that are not named
+install_set() {
+    # Without checksums, the next run repeats this step, and treats no file as edited.
+    rm -f "$set_directory/.sha256"
+    : >"$work/wanted"
+    while [ $# -gt 0 ]; do
+        printf %s "$2" >"$work/file"
+        case $set_group:$1 in
+            :* | *:/etc/systemd/*) put_file "$work/file" "$1" 644 ;;
+            *) put_file "$work/file" "$1" 640 "$set_group" ;;
+        esac >/dev/null
+        echo "$1" >>"$work/wanted"
+        shift 2
+    done
+    for file in $(set_files | grep -vxFf "$work/wanted"); do
+        case $file in /etc/systemd/*) systemctl --quiet disable --now "${file##*/}" ;; esac
+        rm "$file"
+    done
+    systemctl daemon-reload
+    if [ -e "/etc/systemd/system/$set_service" ]; then
+        systemctl --quiet enable "$set_service"
+        systemctl restart "$set_service" || fail_with_log "$set_service"
+    fi
+    if [ -s "$work/wanted" ]; then
+        set_files | xargs sha256sum >"$work/file"
+        put_file "$work/file" "$set_directory/.sha256" 600 >/dev/null
+    elif [ -d "$set_directory" ]; then
+        rmdir --ignore-fail-on-non-empty "$set_directory"
+    fi
+}
+
+fail_with_log() {
+    fail "$(journalctl --unit "$1" --lines 15 --output cat)"
+}
+
 start() {
-    systemctl restart matriarch || fail "$(journalctl --unit matriarch --lines 10 --output cat)"
+    systemctl restart matriarch || fail_with_log matriarch
     rm -f "$target/.restart-due"
 }
 

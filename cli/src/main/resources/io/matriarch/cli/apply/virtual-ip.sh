@@ -1,9 +1,11 @@
 #!/bin/sh
 # The functions for "virtual_ip" in cluster.yml. They are read after host.sh.
-vip_service=matriarch-virtual-ip
-vip_directory=/etc/$vip_service
-vip_unit=/etc/systemd/system/$vip_service.service
-vip_run=/run/$vip_service
+# shellcheck disable=SC2034 # host.sh uses the variables of the file set
+set_service=matriarch-virtual-ip.service
+set_directory=/etc/matriarch-virtual-ip
+vip_unit=/etc/systemd/system/$set_service
+set_paths="$vip_unit $set_directory/keepalived.conf $set_directory/run $set_directory/data_dir"
+vip_run=/run/matriarch-virtual-ip
 
 # Prints why the service cannot add the address, or nothing. Fails if the service has not reported in the last 5 s.
 virtual_ip_error() {
@@ -13,13 +15,11 @@ virtual_ip_error() {
 
 # virtual_ip_facts [ADDRESS]
 virtual_ip_facts() {
-    if [ -e "$vip_unit" ]; then
-        # A missing file makes the text differ, so that the files are installed again.
-        cat "$vip_unit" "$vip_directory/keepalived.conf" "$vip_directory/run" "$vip_directory/data_dir" 2>&1 | fact files
-        if systemctl --quiet is-enabled "$vip_service" && [ ! -e "$vip_run/outdated" ] && error=$(virtual_ip_error); then
-            echo yes | fact running
-            echo "$error" | fact service_error
-        fi
+    set_facts
+    [ ! -e "$vip_unit" ] || fact unit <"$vip_unit"
+    if [ -e "$vip_unit" ] && systemctl --quiet is-enabled "$set_service" && error=$(virtual_ip_error); then
+        echo yes | fact running
+        echo "$error" | fact service_error
     fi
     [ $# -gt 0 ] || return 0
     for program in keepalived ip setpriv setsid bash; do
@@ -51,26 +51,14 @@ virtual_ip_connect() {
     fi
 }
 
-# install_virtual_ip UNIT KEEPALIVED_CONF SCRIPT DATA_DIR
+# install_virtual_ip ADDRESS (PATH CONTENT)...
 install_virtual_ip() {
     # Only the old unit can remove another address. Otherwise the service runs until its restart, to keep the gap short.
-    if [ -e "$vip_unit" ] && ! grep -qxF "$(printf %s "$1" | grep ^Description=)" "$vip_unit"; then
-        systemctl stop "$vip_service"
+    if [ -e "$vip_unit" ] && ! grep -qF "Description=Virtual IP address $1 " "$vip_unit"; then
+        systemctl stop "$set_service"
     fi
-    # The restart removes this file. If this step is interrupted before that, the next run repeats it.
-    [ ! -d "$vip_run" ] || : >"$vip_run/outdated"
-    umask 022
-    mkdir -p "$vip_directory"
-    printf %s "$2" >"$vip_directory/keepalived.conf"
-    # The running service keeps its script.
-    rm -f "$vip_directory/run"
-    printf %s "$3" >"$vip_directory/run"
-    printf %s "$4" >"$vip_directory/data_dir"
-    printf %s "$1" >"$vip_unit"
-    sync "$vip_unit" "$vip_directory"/*
-    systemctl daemon-reload
-    systemctl --quiet enable "$vip_service"
-    systemctl restart "$vip_service"
+    shift
+    install_set "$@"
     for _ in $(seq 100); do
         if error=$(virtual_ip_error); then
             echo "$error" | fact service_error
@@ -78,14 +66,5 @@ install_virtual_ip() {
         fi
         sleep 0.2
     done
-    fail "could not start $vip_service: $(journalctl --unit "$vip_service" --lines 10 --output cat)"
-}
-
-# The unit goes last, because it tells a repeated run that this step is due.
-remove_virtual_ip() {
-    [ -e "$vip_unit" ] || return 0
-    systemctl --quiet disable --now "$vip_service"
-    rm -rf "$vip_directory"
-    rm "$vip_unit"
-    systemctl daemon-reload
+    fail_with_log "$set_service"
 }

@@ -14,21 +14,24 @@ fail() {
     exit 1
 }
 
-# A running daemon sees the old file or the new one, and never a part. PostgreSQL accepts a key only with these owners and modes.
+# shellcheck source=cli/src/main/resources/io/matriarch/cli/generate/files.sh
+. ./files.sh
+
+# PostgreSQL accepts a key only with these owners and modes.
 put() {
     if [ "$(id -u)" = 0 ]; then
-        install -m 640 -g postgres "$1" "$target/.$1.new"
+        put_file "$1" "$target/$1" 640 postgres
     else
-        install -m 600 "$1" "$target/.$1.new"
+        put_file "$1" "$target/$1" 600
     fi
-    # A replaced TLS file makes the daemon load it again.
-    if [ -e "$target/$1" ] && [ "$(state "$target/$1")" = "$(state "$target/.$1.new")" ]; then
-        rm "$target/.$1.new"
-        return
-    fi
-    sync "$target/.$1.new"
-    mv -f "$target/.$1.new" "$target/$1"
-    echo "installed $target/$1"
+}
+
+# put_drop_in PATH LINE...
+put_drop_in() {
+    path=$1
+    shift
+    changed=$(printf '%s\n' "$@" | put_file /dev/stdin "$path" 644)
+    [ -z "$changed" ] || { echo "$changed" && systemctl daemon-reload; }
 }
 
 # The packages come with a sample that has no cluster name.
@@ -38,11 +41,6 @@ is_configured() {
 
 digest() {
     sha256sum <"$1"
-}
-
-state() {
-    digest "$1"
-    stat -Lc '%a %u %g' "$1"
 }
 
 # Prints one line for each. While a CA is replaced, the old and the new bundle have one certificate in common.
@@ -65,7 +63,6 @@ if is_configured; then
 fi
 
 umask 022
-mkdir -p "$target"
 put ca.crt
 put member.pem
 if ! is_configured || { [ -e "$checksum" ] && [ "$(digest "$config")" = "$(cat "$checksum")" ]; }; then
@@ -81,12 +78,9 @@ else
 fi
 
 # The packaged unit, which reads /etc/matriarch, does not know the data directories.
-drop_in=/etc/systemd/system/matriarch.service.d/mounts.conf
-if [ "$target" = /etc/matriarch ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ] && ! grep -qsxF "$mounts" "$drop_in"; then
-    mkdir -p "${drop_in%/*}"
-    printf '%s\n' '# Written by install.sh. Add your own settings with "systemctl edit matriarch".' '[Unit]' "$mounts" >"$drop_in"
-    systemctl daemon-reload
-    echo "installed $drop_in"
+if [ "$target" = /etc/matriarch ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ]; then
+    put_drop_in /etc/systemd/system/matriarch.service.d/mounts.conf \
+        '# Written by install.sh. Add your own settings with "systemctl edit matriarch".' '[Unit]' "$mounts"
 fi
 
 override=/etc/systemd/system/matriarch.service.d/witness.conf
@@ -96,8 +90,5 @@ if [ "$role" = member ] && grep -qsF "witness $config" "$override" && grep -q '^
     echo "removed $override"
 elif [ "$role" = witness ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ]; then
     program=$(command -v matriarch) || fail "could not find \"matriarch\" on the PATH; install it, and run this script again"
-    mkdir -p "${override%/*}"
-    printf '%s\n' '[Service]' Type=simple WatchdogSec=0 ExecReload= ExecStart= "ExecStart=$program witness $config" >"$override"
-    systemctl daemon-reload
-    echo "installed $override"
+    put_drop_in "$override" '[Service]' Type=simple WatchdogSec=0 ExecReload= ExecStart= "ExecStart=$program witness $config"
 fi

@@ -95,7 +95,9 @@ class BackupPlannerTest {
                         .forEach(
                                 it ->
                                         on(it.address())
-                                                .put("timers", it.files().keySet().toString()));
+                                                .put(
+                                                        "timers",
+                                                        it.files().wanted().keySet().toString()));
             } else if (step instanceof BackupSteps.CreateStanza) {
                 stanza = SYSTEM_ID;
             } else if (step instanceof BackupSteps.TakeBackup) {
@@ -110,20 +112,9 @@ class BackupPlannerTest {
     }
 
     private void install(BackupHost host) {
-        String checksums =
-                host.files().entrySet().stream()
-                        .map(file -> BackupHost.sha256(file.getValue()) + "  " + file.getKey())
-                        .collect(Collectors.joining("\n"));
-        String location = host.wanted().orElseThrow().section().repository().location();
+        on(host.address()).putAll(ModelCluster.installed(host.files().wanted()));
         on(host.address())
-                .putAll(
-                        Map.of(
-                                "checksums",
-                                checksums,
-                                "installed_checksums",
-                                checksums,
-                                "repository",
-                                location));
+                .put("repository", host.wanted().orElseThrow().section().repository().location());
     }
 
     private void loseAllMembers() {

@@ -215,4 +215,13 @@ final class ModelCluster {
                                 "system_id",
                                 node.spec().witness() ? "" : SYSTEM_ID));
     }
+
+    /** What {@code set_facts} reports after these files were installed. */
+    static Map<String, String> installed(Map<String, String> files) {
+        String checksums =
+                files.entrySet().stream()
+                        .map(file -> HostFiles.sha256(file.getValue()) + "  " + file.getKey())
+                        .collect(Collectors.joining("\n"));
+        return Map.of("checksums", checksums, "installed_checksums", checksums);
+    }
 }

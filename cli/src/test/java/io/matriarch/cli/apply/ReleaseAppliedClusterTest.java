@@ -107,9 +107,9 @@ class ReleaseAppliedClusterTest {
         BackupHost host =
                 new BackupHost(name, name, Optional.of(wanted), Map.of("checksums", checksums));
 
-        assertThat(host.files().keySet())
+        assertThat(host.files().wanted().keySet())
                 .containsAll(checksums.lines().map(line -> line.split(" {2}")[1]).toList());
-        assertThat(host.changes()).noneMatch(path -> path.matches(".*\\.(pem|crt)"));
+        assertThat(host.files().changes()).noneMatch(path -> path.matches(".*\\.(pem|crt)"));
         assertThat(read(name, "matriarch/backup-throwaway/tls.pem"))
                 .isEqualTo(BackupCertificates.of(files, member));
     }
@@ -117,7 +117,7 @@ class ReleaseAppliedClusterTest {
     @Test
     void theServiceOfTheVirtualIpAddressIsRecognized() throws IOException {
         String unit = read("pg1", "systemd/system/matriarch-virtual-ip.service");
-        assertThat(new VirtualIpHost(Map.of("files", unit)).installedAddress())
+        assertThat(new VirtualIpHost(Map.of("unit", unit)).installedAddress())
                 .contains("10.77.0.100");
     }
 

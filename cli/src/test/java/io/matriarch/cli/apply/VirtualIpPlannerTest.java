@@ -41,9 +41,10 @@ class VirtualIpPlannerTest {
         Facts facts = cluster.facts(SAME);
         cluster.run(new Step.WriteFiles(), facts);
         cluster.run(new Step.Install(facts.nodes()), facts);
-        List<String> files = new KeepalivedService(VirtualIp.of(ADDRESS), "/data").files();
+        Map<String, String> files = new KeepalivedService(VirtualIp.of(ADDRESS), "/data").files();
         for (String host : List.of("h1", "h2", "h3")) {
-            hosts.get(host).put("files", String.join("", files).strip());
+            hosts.get(host).putAll(ModelCluster.installed(files));
+            hosts.get(host).put("unit", String.join("", files.values()));
             hosts.get(host).put("running", "yes");
         }
         hosts.get("h1").put("own_routes", "local 10.0.0.9 dev eth0 proto kernel scope host");
@@ -129,7 +130,7 @@ class VirtualIpPlannerTest {
     @Test
     void warnsBeforeItRestartsTheServiceOfThePrimary() {
         install();
-        hosts.get("h1").put("files", hosts.get("h1").get("files") + "edited");
+        hosts.get("h1").remove("installed_checksums");
         assertThat(plan(SAME).warnings).anyMatch(it -> it.startsWith("a lacks the virtual IP"));
     }
 

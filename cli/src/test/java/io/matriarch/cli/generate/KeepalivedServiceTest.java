@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +45,11 @@ class KeepalivedServiceTest {
     @TempDir private Path directory;
 
     private static List<String> files(String address, Path data) {
-        return new KeepalivedService(VirtualIp.of(address), data.toString()).files();
+        Map<String, String> files =
+                new KeepalivedService(VirtualIp.of(address), data.toString()).files();
+        return Stream.of("keepalived.conf", "run", "data_dir")
+                .map(name -> files.get(KeepalivedService.DIRECTORY + name))
+                .toList();
     }
 
     /** keepalived starts in each failover, so a hung DNS server would delay the address. */
@@ -104,8 +110,8 @@ class KeepalivedServiceTest {
     private String run(Path data, String commands, String... arguments)
             throws IOException, InterruptedException {
         List<String> files = files("10.0.0.9", data);
-        Path script = Files.writeString(directory.resolve("run"), files.get(2));
-        Files.writeString(directory.resolve("data_dir"), files.get(3));
+        Path script = Files.writeString(directory.resolve("run"), files.get(1));
+        Files.writeString(directory.resolve("data_dir"), files.get(2));
         ProcessBuilder bash = new ProcessBuilder("bash", "-c", commands, script.toString());
         bash.command().addAll(List.of(arguments));
         Process process = bash.redirectErrorStream(true).start();
@@ -116,9 +122,9 @@ class KeepalivedServiceTest {
 
     @Test
     void eachAddressHasItsOwnMulticastGroup() {
-        assertThat(files("10.0.200.9/16", directory).get(1))
+        assertThat(files("10.0.200.9/16", directory).get(0))
                 .contains("vrrp_mcast_group4 239.112.200.9", " 10.0.200.9/32");
-        assertThat(files("fd00::a:b0c", directory).get(1))
+        assertThat(files("fd00::a:b0c", directory).get(0))
                 .contains("vrrp_mcast_group6 ff12::112:000a:0b0c", " fd00::a:b0c/128");
     }
 }

@@ -1,0 +1,87 @@
+package io.matriarch.cli.apply;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The files and systemd units of one feature on one host. In {@code host.sh}, {@code set_facts}
+ * reports them and {@code install_set} installs them. All maps have absolute paths as keys.
+ *
+ * @param wanted the contents; empty if the host must have none of the files
+ * @param present the checksums of the files that the host has
+ * @param installed the checksums at the end of the last installation; empty if that was interrupted
+ */
+record HostFiles(
+        Map<String, String> wanted, Map<String, String> present, Map<String, String> installed) {
+
+    static HostFiles of(Map<String, String> wanted, Map<String, String> facts) {
+        return new HostFiles(
+                wanted, checksums(facts, "checksums"), checksums(facts, "installed_checksums"));
+    }
+
+    private static Map<String, String> checksums(Map<String, String> facts, String name) {
+        return facts.getOrDefault(name, "")
+                .lines()
+                .map(line -> line.split(" {2}", 2))
+                .collect(Collectors.toMap(line -> line[1], line -> line[0]));
+    }
+
+    boolean exist() {
+        return !present.isEmpty();
+    }
+
+    boolean areCurrent() {
+        return changes().isEmpty() && present.equals(installed);
+    }
+
+    /** The paths of the files to create, replace or delete. */
+    List<String> changes() {
+        return Stream.concat(wanted.keySet().stream(), present.keySet().stream())
+                .distinct()
+                .filter(
+                        it ->
+                                !wanted.containsKey(it)
+                                        || !sha256(wanted.get(it)).equals(present.get(it)))
+                .sorted()
+                .toList();
+    }
+
+    /** The changes that would undo a manual edit. */
+    List<String> edits() {
+        return changes().stream()
+                .filter(it -> installed.containsKey(it) && present.containsKey(it))
+                .filter(it -> !installed.get(it).equals(present.get(it)))
+                .toList();
+    }
+
+    /** These arguments, followed by those of {@code install_set}. */
+    List<String> arguments(String... first) {
+        return Stream.concat(
+                        Stream.of(first),
+                        wanted.keySet().stream()
+                                .sorted()
+                                .flatMap(it -> Stream.of(it, wanted.get(it))))
+                .toList();
+    }
+
+    static String sha256(String text) {
+        try {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime has no SHA-256", e);
+        }
+    }
+
+    /** Shows no secret. */
+    @Override
+    public String toString() {
+        return wanted.keySet().toString();
+    }
+}
