@@ -2,6 +2,7 @@ package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.tls.CertificateCheck;
+import io.matriarch.postgres.diagnostics.BackgroundCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -44,18 +42,11 @@ final class CertificateMonitor {
     private final FileTime started = FileTime.from(Instant.now());
     private final Map<TlsFileSet, State> states = new HashMap<>();
 
-    /** Drops a check while the previous one is running, which may be waiting for a disk. */
-    private final Executor thread =
-            new ThreadPoolExecutor(
-                    0,
-                    1,
-                    1,
-                    TimeUnit.MINUTES,
-                    new SynchronousQueue<>(),
-                    Threads.named("certificates"),
-                    new ThreadPoolExecutor.DiscardPolicy());
-
-    private volatile List<Fault> faults = List.of();
+    private final BackgroundCheck<List<Fault>> faults =
+            new BackgroundCheck<>(
+                    "the TLS files",
+                    List.of(),
+                    Executors.newCachedThreadPool(Threads.named("certificates")));
 
     /** Create it before the member first loads its TLS files, so that no change is missed. */
     CertificateMonitor(Consumer<TlsFileSet.Purpose> reload) {
@@ -67,8 +58,8 @@ final class CertificateMonitor {
         if (sets.isEmpty()) {
             return List.of();
         }
-        thread.execute(() -> faults = check(sets, Instant.now()));
-        return faults;
+        faults.start(() -> check(sets, Instant.now()));
+        return faults.result();
     }
 
     /** Returns at most one fault of each kind. */

@@ -5,6 +5,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.postgres.conf.RestoreCommand;
+import io.matriarch.postgres.diagnostics.BackgroundCheck;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.DcsCache;
@@ -13,14 +14,12 @@ import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.wal.HistoryFile;
-import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,18 +36,16 @@ public final class ArchiveMonitor {
     private final PostmasterTracker tracker;
     private final LifecycleView lifecycle;
     private final DcsCache dcs;
-    private final Executor background;
     private final WalArchive archive;
     private final HistoryRestorer restorer;
     private final BackfillRunner backfill;
     private final Cancellation closed = new Cancellation();
 
-    /** Only the thread that has set this flag uses the fields below. */
-    private final AtomicBoolean running = new AtomicBoolean();
+    /** Only its runs use the fields below. */
+    private final BackgroundCheck<Void> timelines;
 
     private final Set<Integer> reported = new HashSet<>();
     private Optional<ServerProcess> probedFor = Optional.empty();
-    private boolean failing;
 
     public ArchiveMonitor(
             Supplier<Installation> installation,
@@ -61,7 +58,8 @@ public final class ArchiveMonitor {
         this.tracker = tracker;
         this.lifecycle = lifecycle;
         this.dcs = dcs;
-        this.background = background;
+        this.timelines =
+                new BackgroundCheck<>("the WAL archive for new timelines", null, background);
         this.archive = new WalArchive(installation, "monitor");
         this.restorer =
                 new HistoryRestorer(installation, tracker, lifecycle, dcs, memberFiles, archive);
@@ -71,10 +69,8 @@ public final class ArchiveMonitor {
     /** Starts a check unless one is running. Returns immediately, and reads no disk. */
     public void check() {
         backfill.update();
-        Optional<String> command = RestoreCommand.restricted(installation.get().config());
-        if (command.isPresent() && running.compareAndSet(false, true)) {
-            background.execute(() -> run(command.get()));
-        }
+        RestoreCommand.restricted(installation.get().config())
+                .ifPresent(command -> timelines.start(() -> run(command)));
     }
 
     /** What the primary could not add to the archive. Reads no disk. */
@@ -88,23 +84,12 @@ public final class ArchiveMonitor {
         backfill.cancel();
     }
 
-    private void run(String command) {
-        try {
-            if (lifecycle.role() == Role.REPLICA && tracker.lastSeen().isPresent()) {
-                restorer.restore(closed).forEach(this::report);
-                probeNextTimeline(command);
-                failing = false;
-            }
-        } catch (IOException e) {
-            if (!failing) {
-                log.warn(
-                        "could not check the WAL archive for new timelines: {}; retrying",
-                        ErrorText.of(e));
-            }
-            failing = true;
-        } finally {
-            running.set(false);
+    private Void run(String command) throws IOException {
+        if (lifecycle.role() == Role.REPLICA && tracker.lastSeen().isPresent()) {
+            restorer.restore(closed).forEach(this::report);
+            probeNextTimeline(command);
         }
+        return null;
     }
 
     /**

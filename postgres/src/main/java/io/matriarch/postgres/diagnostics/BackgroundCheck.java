@@ -12,11 +12,12 @@ import org.slf4j.LoggerFactory;
  * A check that may hang. It uses at most one thread, and keeps its last result while it hangs or
  * fails. Runs do not overlap, so a task needs no locks for its own state.
  */
-final class BackgroundCheck<T> {
+public final class BackgroundCheck<T> {
     private static final Logger log = LoggerFactory.getLogger(BackgroundCheck.class);
 
     /** One run of the check. */
-    interface Task<T> {
+    public interface Task<T> {
+        /** Returns the new result. */
         T run() throws IOException, SQLException;
     }
 
@@ -27,9 +28,11 @@ final class BackgroundCheck<T> {
     private boolean failing;
 
     /**
+     * Creates a check that has not run yet.
+     *
      * @param subject follows "could not check" in the log
      */
-    BackgroundCheck(String subject, T initial, Executor threads) {
+    public BackgroundCheck(String subject, T initial, Executor threads) {
         this.subject = subject;
         this.result = initial;
         this.threads = threads;
@@ -40,7 +43,7 @@ final class BackgroundCheck<T> {
      *
      * @return completes when the new run ends; immediately if none was started
      */
-    synchronized CompletableFuture<Void> start(Task<T> task) {
+    public synchronized CompletableFuture<Void> start(Task<T> task) {
         if (!run.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -48,7 +51,13 @@ final class BackgroundCheck<T> {
         return run;
     }
 
-    T result() {
+    /** Completes when no run is under way that began before this call. */
+    public synchronized CompletableFuture<Void> current() {
+        return run.copy();
+    }
+
+    /** The result of the last run that has succeeded. */
+    public T result() {
         return result;
     }
 

@@ -4,27 +4,22 @@ import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.port.Fault;
+import io.matriarch.postgres.diagnostics.BackgroundCheck;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks in the background whether the poolers lead clients to the primary. Thread-safe. */
 final class PoolerMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger(PoolerMonitor.class);
     private static final Duration HEALTHY_INTERVAL = Duration.ofSeconds(15);
     private static final Duration FAILING_INTERVAL = Duration.ofSeconds(2);
 
-    private final Executor threads;
-    private CompletableFuture<List<Fault>> check = CompletableFuture.completedFuture(List.of());
-    private List<Fault> faults = List.of();
+    private final BackgroundCheck<List<Fault>> check;
     private long startedAt = System.nanoTime();
 
     /**
@@ -33,24 +28,16 @@ final class PoolerMonitor {
     private record Failure(String text, boolean outage) {}
 
     PoolerMonitor(Executor threads) {
-        this.threads = threads;
+        this.check = new BackgroundCheck<>("the poolers", List.of(), threads);
     }
 
     /** Returns the last result immediately, and starts the next check if it is due. */
     synchronized List<Fault> poll(PoolersConfig config, Supplier<PostgresConfig> postgres) {
-        faults = check.getNow(faults);
+        List<Fault> faults = check.result();
         Duration interval = faults.isEmpty() ? HEALTHY_INTERVAL : FAILING_INTERVAL;
-        if (check.isDone() && System.nanoTime() - startedAt >= interval.toNanos()) {
+        if (check.current().isDone() && System.nanoTime() - startedAt >= interval.toNanos()) {
             startedAt = System.nanoTime();
-            check =
-                    CompletableFuture.supplyAsync(() -> checkAll(config, postgres.get()), threads)
-                            .exceptionally(
-                                    defect -> {
-                                        LOG.error(
-                                                "unexpected error while checking the poolers",
-                                                defect);
-                                        return List.of();
-                                    });
+            check.start(() -> checkAll(config, postgres.get()));
         }
         return faults;
     }

@@ -5,6 +5,7 @@ import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.postgres.diagnostics.BackgroundCheck;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ProgramRunner;
@@ -41,13 +42,12 @@ public final class BackupMonitor implements AutoCloseable {
     private final Supplier<Installation> installation;
     private final Supplier<MemberReport> member;
     private final Supplier<Optional<RestoreConfig>> config;
-    private final Executor threads;
+    private final BackgroundCheck<Void> listing;
     private boolean closed;
     private Cancellation current = new Cancellation();
     private volatile Optional<BackupState> state = Optional.empty();
     private Optional<Subject> subject = Optional.empty();
     private BackupCatalog catalog = new BackupCatalog();
-    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
     private long listedAt;
     private long phaseSince;
 
@@ -62,7 +62,7 @@ public final class BackupMonitor implements AutoCloseable {
         this.installation = installation;
         this.member = member;
         this.config = config;
-        this.threads = threads;
+        this.listing = new BackgroundCheck<>("the backups", null, threads);
     }
 
     /** Empty on a standby, without a section {@code restore}, and before the first listing. */
@@ -89,12 +89,12 @@ public final class BackupMonitor implements AutoCloseable {
 
     /** Completes when a listing has ended that began after this call. For authenticated clients. */
     public synchronized CompletableFuture<Void> listNow() {
-        return running.thenCompose(previous -> startOrJoin());
+        return listing.current().thenCompose(previous -> startOrJoin());
     }
 
     private synchronized CompletableFuture<Void> startOrJoin() {
         listAfter(Duration.ZERO);
-        return running;
+        return listing.current();
     }
 
     private boolean isHealthy(BackupState backups) {
@@ -116,15 +116,18 @@ public final class BackupMonitor implements AutoCloseable {
             catalog = new BackupCatalog();
         }
         if (now.isEmpty()
-                || !running.isDone()
                 || closed
                 || state.isPresent() && System.nanoTime() - listedAt < interval.toNanos()) {
             return CompletableFuture.completedFuture(null);
         }
         BackupCatalog used = catalog;
         Cancellation cancellation = current;
-        running = CompletableFuture.runAsync(() -> list(now.get(), used, cancellation), threads);
-        return running.copy();
+        return listing.start(
+                        () -> {
+                            list(now.get(), used, cancellation);
+                            return null;
+                        })
+                .copy();
     }
 
     /** A leader whose PostgreSQL does not respond keeps the subject that it had. */
@@ -164,13 +167,13 @@ public final class BackupMonitor implements AutoCloseable {
                             cancellation);
             WalDirectory.Timeline branch =
                     WalDirectory.timeline(installation.get().dataPath(), cluster.timeline);
-            Listing listing =
+            Listing found =
                     used.list(
                             BackupTool.of(cluster.config, programs),
                             backup -> backup.objection(cluster.major, cluster.systemId, branch));
             publish(
                     cluster,
-                    listing,
+                    found,
                     CutoverMark.in(branch, List.of()).stream()
                             .map(CutoverMark::at)
                             .max(Comparator.naturalOrder()));
@@ -184,10 +187,10 @@ public final class BackupMonitor implements AutoCloseable {
     }
 
     private synchronized void publish(
-            Subject cluster, Listing listing, Optional<Instant> lastCutover) {
+            Subject cluster, Listing found, Optional<Instant> lastCutover) {
         if (subject.equals(Optional.of(cluster)) && !closed) {
             listedAt = System.nanoTime();
-            if (state.filter(last -> last.listing().phase() == listing.phase()).isEmpty()) {
+            if (state.filter(last -> last.listing().phase() == found.phase()).isEmpty()) {
                 phaseSince = listedAt;
             }
             state =
@@ -195,7 +198,7 @@ public final class BackupMonitor implements AutoCloseable {
                             new BackupState(
                                     cluster.config,
                                     Instant.now(),
-                                    listing,
+                                    found,
                                     lastCutover,
                                     Duration.ofNanos(listedAt - phaseSince)));
         }
