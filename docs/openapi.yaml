@@ -1195,6 +1195,8 @@ components:
         newest_backup_at: {type: string, description: When that backup was finished.}
         newest_listed_backup: {type: string, description: 'The name of the newest backup, even if it is on another timeline. full_backup_due is outdated if the repository has a newer one.'}
         error: {type: string, description: Why a repository could not be read.}
+        tablespace_gap: {type: boolean, description: Present if a tablespace was created after the oldest backup.}
+        backup_due: {type: boolean, description: Present if the newest backup lacks a tablespace.}
         full_backup_due: {type: boolean, description: 'There is no usable backup, or none since the last restore --promote or --rollback.'}
         testable: {type: boolean, description: A restore test can be run.}
         test_interval: {type: integer, description: The leader's restore.test_interval in seconds.}

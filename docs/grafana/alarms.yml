@@ -104,13 +104,31 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Cluster {{ $labels.scope }} has no usable backup, or a backup was deleted.
+          summary: Cluster {{ $labels.scope }} has no usable backup, a backup was deleted, or a tablespace has none.
       - alert: BackupTooOld
         expr: max by (scope) (matriarch_problem{code="backup_too_old"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The newest backup of cluster {{ $labels.scope }} is older than restore.backup_max_age.
+      - alert: BackupDamaged
+        expr: max by (scope) (matriarch_backup_damaged) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The newest backup of cluster {{ $labels.scope }} has found damaged pages.
+      - alert: ArchiveIsBehind
+        expr: max by (scope) (matriarch_problem{code=~"archive_lagging|archiver_failing"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: WAL archiving of cluster {{ $labels.scope }} fails or falls behind.
+      - alert: BackupRepositoryFull
+        expr: max by (scope) (matriarch_problem{code="backup_repository_full"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The backup repository of cluster {{ $labels.scope }} is full, or nearly so.
       - alert: BackupRepositoryUnreadable
         expr: min by (scope) (matriarch_backup_repository_readable) == 0
         for: 5m

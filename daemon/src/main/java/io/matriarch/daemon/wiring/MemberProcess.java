@@ -234,7 +234,7 @@ public final class MemberProcess {
                         openJournal(postgres));
         effective = member::config;
         metrics.problems(member::problems);
-        metrics.backups(member::backups);
+        metrics.backups(member::backups, member::archiveLag);
         BackupMonitor backups =
                 resources.add(
                         postgres.procedures()

@@ -67,6 +67,7 @@ final class SampleStates {
                             List.of(),
                             Optional.empty(),
                             Optional.empty(),
+                            Optional.empty(),
                             Optional.of(Duration.ofDays(7))),
                     TIME,
                     new BackupState.Listing(
@@ -79,7 +80,8 @@ final class SampleStates {
                             Optional.of("could not read repo2"),
                             List.of(),
                             Optional.of("20261123-020000F"),
-                            Optional.empty()),
+                            Optional.empty(),
+                            new BackupState.Flaws(Optional.empty(), List.of("16390"), true, false)),
                     Optional.of(TIME),
                     Duration.ZERO);
     private static final long GIGABYTE = 1L << 30;

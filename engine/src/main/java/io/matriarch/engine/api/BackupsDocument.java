@@ -17,6 +17,8 @@ import java.util.Optional;
  *
  * @param state a {@link BackupState.Phase} in lower case
  * @param restorableFrom the earliest target of a restore; the latest is the end of the WAL archive
+ * @param tablespaceGap a tablespace was created after the oldest backup
+ * @param backupDue the newest backup lacks a tablespace
  * @param testInterval in seconds
  */
 public record BackupsDocument(
@@ -27,6 +29,8 @@ public record BackupsDocument(
         Optional<String> newestBackupAt,
         Optional<String> newestListedBackup,
         Optional<String> error,
+        Optional<Boolean> tablespaceGap,
+        Optional<Boolean> backupDue,
         boolean fullBackupDue,
         boolean testable,
         Optional<Long> testInterval,
@@ -34,6 +38,7 @@ public record BackupsDocument(
     public static BackupsDocument of(BackupState backups, Settings settings) {
         RestoreTestResult tests = RestoreTestResult.in(settings.document());
         Optional<BackupState.Window> window = backups.listing().window();
+        BackupState.Flaws flaws = backups.listing().flaws();
         return new BackupsDocument(
                 backups.listing().phase().name().toLowerCase(Locale.ROOT),
                 text(backups.listedAt()),
@@ -44,6 +49,8 @@ public record BackupsDocument(
                 window.map(it -> text(it.newest())),
                 backups.listing().newestListed(),
                 backups.listing().error(),
+                Optional.of(true).filter(any -> flaws.tablespaceGap()),
+                Optional.of(true).filter(any -> !flaws.newTablespaces().isEmpty()),
                 backups.needsFullBackup(),
                 backups.canBeTested(),
                 backups.testInterval().map(Duration::toSeconds),

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param options more arguments for the backup tool's restore command
  * @param restoreCommand replaces the backup tool's command for reading a WAL file
  * @param backupMaxAge empty if the newest backup may have any age
+ * @param backupRetention how long the backup tool keeps backups; empty if that is unknown
  * @param testInterval empty if no restore tests are scheduled
  */
 public record RestoreConfig(
@@ -21,6 +22,7 @@ public record RestoreConfig(
         List<String> options,
         Optional<String> restoreCommand,
         Optional<Duration> backupMaxAge,
+        Optional<Duration> backupRetention,
         Optional<Duration> testInterval) {
     /** The backup tool. */
     public enum Tool {

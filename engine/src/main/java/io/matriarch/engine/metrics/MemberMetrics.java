@@ -32,6 +32,7 @@ public final class MemberMetrics {
     private volatile Supplier<Optional<Boolean>> guardian = Optional::empty;
     private volatile Supplier<List<Problem>> problems = List::of;
     private volatile Supplier<Optional<BackupState>> backups = Optional::empty;
+    private volatile Supplier<Optional<Duration>> archiveLag = Optional::empty;
 
     /**
      * @param scheduler the decision lane
@@ -57,9 +58,10 @@ public final class MemberMetrics {
         problems = current;
     }
 
-    /** Sets the source of the metrics about backups, which is empty except on the leader. */
-    public void backups(Supplier<Optional<BackupState>> current) {
+    /** Sets the sources of the metrics about backups and the WAL archive. */
+    public void backups(Supplier<Optional<BackupState>> current, Supplier<Optional<Duration>> lag) {
         backups = current;
+        archiveLag = lag;
     }
 
     /** Takes notice of what the member has become. Called on the decision lane. */
@@ -89,6 +91,11 @@ public final class MemberMetrics {
                         .filter(it -> it.config().tool() != RestoreConfig.Tool.COMMAND)
                         .map(BackupState::listing),
                 text);
+        MetricsText.Family lag =
+                text.gauge(
+                        "matriarch_archive_lag_seconds",
+                        "Seconds for which the oldest complete WAL file has waited for the archiver, 0 if none waits. Reported by servers that archive.");
+        archiveLag.get().ifPresent(lag::sample);
         writeRestoreTest(RestoreTestResult.in(report.settings().document()), text);
     }
 
@@ -116,6 +123,11 @@ public final class MemberMetrics {
                 it ->
                         oldest.sample(
                                 it.window().map(BackupState.Window::oldest).orElse(Instant.EPOCH)));
+        MetricsText.Family damaged =
+                text.gauge(
+                        "matriarch_backup_damaged",
+                        "Value is 1 if the newest usable backup has damaged pages, 0 otherwise. Reported by the leader only.");
+        known.ifPresent(it -> damaged.sample(it.flaws().damage().isPresent() ? 1 : 0));
     }
 
     private static void writeRestoreTest(RestoreTestResult last, MetricsText text) {

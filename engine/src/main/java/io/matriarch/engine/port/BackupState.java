@@ -35,6 +35,30 @@ public record BackupState(
     public record Window(Instant oldest, Instant newest, String newestLabel) {}
 
     /**
+     * The backup tool has found damaged pages while it took the newest backup.
+     *
+     * @param since when the first backup after the last good one was finished
+     * @param lastGood the label of the newest usable backup without such pages
+     */
+    public record Damage(List<String> files, Instant since, Optional<String> lastGood) {}
+
+    /**
+     * What is wrong with a repository that has usable backups. A restore beside a running cluster
+     * stops at a {@code CREATE TABLESPACE}.
+     *
+     * @param newTablespaces the OIDs of the tablespaces that the newest backup lacks
+     * @param tablespaceGap a tablespace was created after the oldest backup
+     * @param nearlyFull the backup job has found little free space
+     */
+    public record Flaws(
+            Optional<Damage> damage,
+            List<String> newTablespaces,
+            boolean tablespaceGap,
+            boolean nearlyFull) {
+        public static final Flaws NONE = new Flaws(Optional.empty(), List.of(), false, false);
+    }
+
+    /**
      * The result of one listing.
      *
      * @param error why a repository is unreadable; there is still a window if another one has
@@ -50,7 +74,8 @@ public record BackupState(
             Optional<String> error,
             List<String> deleted,
             Optional<String> newestListed,
-            Optional<String> rejected) {
+            Optional<String> rejected,
+            Flaws flaws) {
         public static Listing unknown(Optional<String> error) {
             return new Listing(
                     Phase.UNKNOWN,
@@ -58,7 +83,8 @@ public record BackupState(
                     error,
                     List.of(),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    Flaws.NONE);
         }
     }
 

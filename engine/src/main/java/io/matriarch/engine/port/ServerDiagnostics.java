@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param replication why a standby does not stream from its upstream
  * @param replayDelayed {@code recovery_min_apply_delay} is set, so replay lag is intended
  * @param archiver the last attempt to archive a WAL file has failed
+ * @param archiveLag empty unless the server archives WAL
  * @param archiveGap the WAL archive lacks a file of an earlier timeline
  * @param waitingCommits commits wait for a synchronous standby
  * @param shutdownBlocker what a shutdown in progress is waiting for
@@ -34,6 +35,7 @@ public record ServerDiagnostics(
         Optional<ReplicationFailure> replication,
         boolean replayDelayed,
         Optional<ArchiverFailure> archiver,
+        Optional<ArchiveLag> archiveLag,
         Optional<ArchiveGap> archiveGap,
         Optional<WaitingCommits> waitingCommits,
         Optional<ShutdownBlocker> shutdownBlocker,
@@ -51,6 +53,7 @@ public record ServerDiagnostics(
                     Optional.empty(),
                     Optional.empty(),
                     false,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
@@ -81,6 +84,7 @@ public record ServerDiagnostics(
                 replication,
                 replayDelayed,
                 archiver,
+                archiveLag,
                 archiveGap,
                 waitingCommits,
                 shutdownBlocker,
@@ -114,6 +118,23 @@ public record ServerDiagnostics(
      * @param waitingFiles how many files wait for the archiver
      */
     public record ArchiverFailure(String file, String error, int waitingFiles) {}
+
+    /**
+     * The WAL that is complete, but not archived.
+     *
+     * @param oldest how long the next file has waited; zero if none waits
+     * @param archiveTimeout the parameter; zero if it is off
+     */
+    public record ArchiveLag(Duration oldest, int waitingFiles, Duration archiveTimeout) {
+        /** A burst of WAL is archived in this time. */
+        private static final Duration LEAST_LIMIT = Duration.ofMinutes(3);
+
+        /** Whether the loss of all members would cost much more than archive_timeout allows. */
+        public boolean isTooLong() {
+            return oldest.compareTo(LEAST_LIMIT) > 0
+                    && oldest.compareTo(archiveTimeout.multipliedBy(2)) > 0;
+        }
+    }
 
     /**
      * Sessions that wait for a synchronous standby.

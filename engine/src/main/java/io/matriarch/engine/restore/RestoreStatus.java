@@ -115,7 +115,7 @@ final class RestoreStatus {
                             .storeIn(
                                     idle.withStatus(
                                             Optional.empty(),
-                                            "The cluster runs on the %s data. Take a new backup and test your application. Then run matriarchctl restore with --finish%s."
+                                            "The cluster runs on the %s data. Take a new backup (in a generated cluster: matriarchctl backup DIR), and test your application. Then run matriarchctl restore with --finish%s."
                                                     .formatted(
                                                             order.incoming().text(),
                                                             wayBack(order))));

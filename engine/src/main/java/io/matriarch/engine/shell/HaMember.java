@@ -216,6 +216,11 @@ public final class HaMember implements MemberControl, DcsListener, ObservationPo
         return loop.problems.backups();
     }
 
+    /** How long the next WAL file has waited for the archiver; empty unless the server archives. */
+    public Optional<Duration> archiveLag() {
+        return loop.problems.archiveLag();
+    }
+
     @Override
     public Optional<VirtualIpState> virtualIp() {
         return loop.problems.virtualIp();

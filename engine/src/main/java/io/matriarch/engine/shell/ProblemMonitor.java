@@ -74,7 +74,7 @@ final class ProblemMonitor {
     private boolean healthy = true;
     private OptionalLong surveyedAt = OptionalLong.empty();
 
-    private ServerDiagnostics server = ServerDiagnostics.NONE;
+    private volatile ServerDiagnostics server = ServerDiagnostics.NONE;
     private DcsDiagnosis dcs = DcsDiagnosis.UNKNOWN;
     private OptionalLong dcsAskedAt = OptionalLong.empty();
 
@@ -116,6 +116,11 @@ final class ProblemMonitor {
     /** May be called from any thread. */
     Optional<VirtualIpState> virtualIp() {
         return diagnostics.flatMap(DiagnosticsPort::virtualIp);
+    }
+
+    /** May be called from any thread. */
+    Optional<Duration> archiveLag() {
+        return server.archiveLag().map(ServerDiagnostics.ArchiveLag::oldest);
     }
 
     /** As of the last check. */

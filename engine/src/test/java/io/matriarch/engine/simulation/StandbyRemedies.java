@@ -107,6 +107,7 @@ record StandbyRemedies(Cluster cluster) {
                             Optional.empty(),
                             Optional.empty(),
                             Optional.empty(),
+                            Optional.empty(),
                             List.of(),
                             List.of(),
                             List.of()));

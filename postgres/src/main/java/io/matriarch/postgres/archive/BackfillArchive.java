@@ -60,6 +60,11 @@ final class BackfillArchive {
         this.archive = new WalArchive(installation, "primary");
     }
 
+    /** pgBackRest's asynchronous mode goes on with its whole backlog after a segment has failed. */
+    boolean skipsFailedSegments() {
+        return archiveCommand.contains("archive-push");
+    }
+
     boolean isReadable() {
         return restoreCommand.isPresent();
     }

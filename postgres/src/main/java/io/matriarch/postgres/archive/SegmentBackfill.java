@@ -23,9 +23,7 @@ import org.slf4j.LoggerFactory;
 final class SegmentBackfill {
     private static final Logger log = LoggerFactory.getLogger(SegmentBackfill.class);
 
-    /**
-     * Archivers work in order, but some have this many segments in flight. WAL-G does by default.
-     */
+    /** Most archivers work in order, but some have this many segments in flight, as WAL-G does. */
     private static final int PARALLEL_UPLOADS = 16;
 
     private final Supplier<Installation> installation;
@@ -84,18 +82,21 @@ final class SegmentBackfill {
         List<Long> switches =
                 current.history().stream().map(line -> line.switchedAt().bytes() / size).toList();
         Deque<Long> missing = new ArrayDeque<>();
+        int window = archive.skipsFailedSegments() ? Integer.MAX_VALUE : PARALLEL_UPLOADS;
         int archivedInARow = 0;
         for (long segment = current.begin().bytes() / size - 1; segment > 0; segment--) {
             if (switches.contains(segment + 1)) {
                 archivedInARow = 0;
             }
             if (!WalDirectory.beginsAt(files.segment(name(segment)), segment * size)) {
-                if (archivedInARow == 0 && !isArchived(segment)) {
-                    recordLost(segment);
+                if (archive.skipsFailedSegments()) {
+                    lookForLoss(segment, PARALLEL_UPLOADS);
+                } else if (archivedInARow == 0) {
+                    lookForLoss(segment, 1);
                 }
                 break;
             }
-            if (archivedInARow < PARALLEL_UPLOADS && !archive.isQueued(name(segment))) {
+            if (archivedInARow < window && !archive.isQueued(name(segment))) {
                 archivedInARow++;
                 if (!isArchived(segment)) {
                     missing.addFirst(segment);
@@ -104,6 +105,16 @@ final class SegmentBackfill {
             }
         }
         return missing;
+    }
+
+    /** Examines this many segments, backwards from the newest one that this member lacks. */
+    private void lookForLoss(long newest, int count) throws IOException {
+        for (long segment = newest; segment > Math.max(0, newest - count); segment--) {
+            if (!isArchived(segment)) {
+                recordLost(segment);
+                return;
+            }
+        }
     }
 
     /** Once the later segments are archived, a restarted daemon would not look this far back. */

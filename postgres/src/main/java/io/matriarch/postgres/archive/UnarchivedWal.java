@@ -1,6 +1,7 @@
 package io.matriarch.postgres.archive;
 
 import io.matriarch.postgres.conf.StoppedSettings;
+import io.matriarch.postgres.os.AsyncArchiver;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Installation;
@@ -76,6 +77,7 @@ public final class UnarchivedWal {
                 || tracker.postmaster().isPresent()) {
             return;
         }
+        AsyncArchiver.kill(installation.get().dataPath());
         try {
             List<String> segments = new ReadyWal(installation, settings).readyAfterCrash();
             if (segments.isEmpty() || !settings.get("archive_mode").orElse("").equals("on")) {
@@ -95,6 +97,7 @@ public final class UnarchivedWal {
      * copied instead, so that the rewind need not wait. Call {@link #suspend} first.
      */
     public void saveBeforeRewind(Cancellation cancellation) {
+        AsyncArchiver.kill(installation.get().dataPath());
         ReadyWal ready = new ReadyWal(installation, settings);
         try {
             // A rewind that was postponed has made its copies already.

@@ -61,7 +61,7 @@ public final class WalCommand {
                                         // The shell stays, and can be killed if a mount hangs.
                                         "cd \"$0\" || exit\n" + line + "\nexit",
                                         data.toString()),
-                                Map.of(VARIABLE, signature),
+                                environment(command, signature),
                                 limit,
                                 cancellation,
                                 check);
@@ -73,6 +73,16 @@ public final class WalCommand {
             processes.end();
         }
         return result;
+    }
+
+    /**
+     * pgBackRest's asynchronous mode would wait for PostgreSQL's own backlog, and would report any
+     * file as archived whose name is in its spool. A spool on the command line requires that mode.
+     */
+    private static Map<String, String> environment(String command, String signature) {
+        return command.contains("--spool-path")
+                ? Map.of(VARIABLE, signature)
+                : Map.of(VARIABLE, signature, "PGBACKREST_ARCHIVE_ASYNC", "n");
     }
 
     /** Kills a command when the caller's patience with it has ended. */

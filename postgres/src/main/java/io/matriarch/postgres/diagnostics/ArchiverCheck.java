@@ -1,7 +1,10 @@
 package io.matriarch.postgres.diagnostics;
 
+import io.matriarch.engine.config.value.GucNumber;
+import io.matriarch.engine.port.ServerDiagnostics.ArchiveLag;
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
 import io.matriarch.postgres.monitor.Activity;
+import io.matriarch.postgres.os.AsyncArchiver;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.StallTimer;
@@ -16,12 +19,14 @@ import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a WAL file that cannot be archived.
+ * Finds a WAL file that cannot be archived, and measures how long WAL waits for the archiver.
  *
  * <p>The server is queried only if the same file is next in line in two successive checks. The
  * query is not part of the status query, because before version 15 {@code pg_stat_archiver} waits
@@ -71,6 +76,8 @@ final class ArchiverCheck {
     private StallTimer command = new StallTimer();
     private Optional<ArchiverFailure> failure = Optional.empty();
 
+    private volatile Optional<ArchiveLag> lag = Optional.empty();
+
     private record Backlog(ServerProcess postmaster, String nextFile) {}
 
     ArchiverCheck(
@@ -92,6 +99,7 @@ final class ArchiverCheck {
         Optional<ServerProcess> postmaster = tracker.lastSeen();
         boolean archiving = activity.map(Activity::archiving).orElse(failure.isPresent());
         List<String> waiting = archiving && postmaster.isPresent() ? waitingFiles() : List.of();
+        lag = archiving ? Optional.of(lagOf(waiting)) : Optional.empty();
         Optional<Backlog> now =
                 waiting.stream()
                         .min(ARCHIVING_ORDER)
@@ -116,6 +124,37 @@ final class ArchiverCheck {
         return failure;
     }
 
+    /** As of the last run; empty unless the server archives. Any thread may call this. */
+    Optional<ArchiveLag> lag() {
+        return lag;
+    }
+
+    /** The time of the status file counts, so that a restart of the daemon hides no backlog. */
+    private ArchiveLag lagOf(List<String> waiting) throws IOException {
+        Instant now = Instant.now();
+        Instant since = now;
+        for (String name : waiting.stream().sorted(ARCHIVING_ORDER).toList()) {
+            try {
+                since =
+                        Files.getLastModifiedTime(statusDirectory().resolve(name + READY))
+                                .toInstant();
+                break;
+            } catch (NoSuchFileException e) {
+                log.debug("{} has just been archived", name);
+            }
+        }
+        String timeout =
+                installation.get().config().parameters().getOrDefault("archive_timeout", "0");
+        return new ArchiveLag(
+                since.isBefore(now) ? Duration.between(since, now) : Duration.ZERO,
+                waiting.size(),
+                Duration.ofSeconds(GucNumber.integer(timeout, "s").orElse(0L)));
+    }
+
+    private Path statusDirectory() {
+        return WalDirectory.path(installation.get().dataPath()).resolve("archive_status");
+    }
+
     private Optional<ArchiverFailure> examine(String next, List<String> waiting)
             throws SQLException {
         Optional<Long> before = archiver;
@@ -131,7 +170,9 @@ final class ArchiverCheck {
             String error = ARCHIVER_EXITS + commandError().map(text -> "; " + text).orElse("");
             return Optional.of(new ArchiverFailure(next, error, waiting.size()));
         }
-        List<Long> processes = archiver.map(ProcFs::descendants).orElse(List.of());
+        List<Long> processes =
+                archiver.map(pid -> AsyncArchiver.withCommandOf(pid, installation.get().dataPath()))
+                        .orElse(List.of());
         Duration stalled = command.stalledFor(processes);
         if (!processes.isEmpty() && stalled.compareTo(STALL_LIMIT) >= 0) {
             String error =
@@ -174,8 +215,7 @@ final class ArchiverCheck {
     }
 
     private List<String> waitingFiles() throws IOException {
-        Path directory = WalDirectory.path(installation.get().dataPath()).resolve("archive_status");
-        try (Stream<Path> files = Files.list(directory)) {
+        try (Stream<Path> files = Files.list(statusDirectory())) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(READY))
                     .map(name -> name.substring(0, name.length() - READY.length()))

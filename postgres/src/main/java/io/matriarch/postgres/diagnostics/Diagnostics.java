@@ -228,6 +228,7 @@ public final class Diagnostics {
                         replication.result(),
                         activity().filter(Activity::replayDelayed).isPresent(),
                         archiver.result(),
+                        archiverCheck.lag(),
                         gap,
                         activity().flatMap(commitWaits::update),
                         shutdown.result(),

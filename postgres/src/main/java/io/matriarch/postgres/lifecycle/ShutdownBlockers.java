@@ -4,6 +4,7 @@ import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.ServerDiagnostics.ShutdownBlocker;
 import io.matriarch.postgres.lifecycle.PostmasterChild.Kind;
 import io.matriarch.postgres.lifecycle.ReplicationClients.Client;
+import io.matriarch.postgres.os.AsyncArchiver;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
@@ -292,7 +293,9 @@ final class ShutdownBlockers {
                 && !child.commands().isEmpty()
                 && waits.get(child.process())
                                 .commands()
-                                .stalledFor(ProcFs.descendants(child.pid()))
+                                .stalledFor(
+                                        AsyncArchiver.withCommandOf(
+                                                child.pid(), installation.get().dataPath()))
                                 .compareTo(timeout.get())
                         >= 0;
     }

@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param systemId empty if the backup tool does not show it
  * @param end where it becomes consistent
  * @param tablespaces by OID
+ * @param damagedFiles present if the backup tool has found damaged pages
  */
 record Backup(
         String label,
@@ -26,7 +27,8 @@ record Backup(
         int timeline,
         Lsn end,
         long bytes,
-        Map<String, Tablespace> tablespaces) {
+        Map<String, Tablespace> tablespaces,
+        Optional<List<String>> damagedFiles) {
     record Tablespace(String name, Path location) {}
 
     static Map<String, Tablespace> tablespaces(List<Fields> list, String locationKey) {
@@ -39,6 +41,14 @@ record Backup(
                                         entry.required("name"),
                                         Path.of(entry.required(locationKey)))));
         return found;
+    }
+
+    /** A damaged backup is still restored, because it can be the best that there is. */
+    Optional<String> damageNote() {
+        return damagedFiles.map(
+                files ->
+                        "Backup %s has invalid page checksums in %d files; --backup chooses an earlier one."
+                                .formatted(label, files.size()));
     }
 
     boolean isAfterTimeOf(RestoreTarget target) {

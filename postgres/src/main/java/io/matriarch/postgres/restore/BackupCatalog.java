@@ -1,5 +1,7 @@
 package io.matriarch.postgres.restore;
 
+import io.matriarch.engine.port.BackupState.Damage;
+import io.matriarch.engine.port.BackupState.Flaws;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.BackupState.Phase;
 import io.matriarch.engine.port.BackupState.Window;
@@ -10,17 +12,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Finds the oldest and the newest usable backup in a repository. Not thread-safe. */
+/**
+ * Finds the oldest and the newest usable backup in a repository, and their flaws. Not thread-safe.
+ */
 final class BackupCatalog {
     /** A finished backup never changes, and Barman needs a call for each one. */
     private final Map<String, Backup> known = new HashMap<>();
 
+    /** With the details, which need another call. */
+    private final Map<String, Backup> described = new HashMap<>();
+
     /**
      * @param objection why a backup does not count
+     * @param tablespaces the OIDs of those that the cluster has now
      */
-    Listing list(BackupTool tool, Function<Backup, Optional<String>> objection) throws IOException {
+    Listing list(
+            BackupTool tool, Function<Backup, Optional<String>> objection, Set<String> tablespaces)
+            throws IOException {
         Optional<List<String>> listed = tool.labels();
         if (listed.isEmpty()) {
             return Listing.unknown(Optional.empty());
@@ -29,6 +41,7 @@ final class BackupCatalog {
         List<String> labels = new ArrayList<>(listed.get());
         labels.removeAll(deleted);
         known.keySet().retainAll(labels);
+        described.keySet().retainAll(labels);
         Optional<String> error =
                 tool.unreadableRepositories().stream().findFirst().map("could not read "::concat);
         Optional<String> newestListed = labels.stream().findFirst();
@@ -48,8 +61,10 @@ final class BackupCatalog {
                     error,
                     deleted,
                     newestListed,
-                    rejected);
+                    rejected,
+                    Flaws.NONE);
         }
+        Optional<Damage> damage = damage(tool, newest.get(), labels, objection);
         Collections.reverse(labels);
         Backup oldest = firstUsable(tool, labels, objection).orElseThrow();
         Window window =
@@ -60,7 +75,57 @@ final class BackupCatalog {
                 error,
                 deleted,
                 newestListed,
-                Optional.empty());
+                Optional.empty(),
+                new Flaws(
+                        damage,
+                        lacking(tool, newest.get(), tablespaces),
+                        !lacking(tool, oldest, tablespaces).isEmpty(),
+                        tool.isNearlyFull()));
+    }
+
+    /**
+     * @param labels the newest first
+     */
+    private Optional<Damage> damage(
+            BackupTool tool,
+            Backup newest,
+            List<String> labels,
+            Function<Backup, Optional<String>> objection)
+            throws IOException {
+        if (newest.damagedFiles().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<String> good =
+                firstUsable(
+                                tool,
+                                labels,
+                                it ->
+                                        it.damagedFiles()
+                                                .map(any -> "damaged")
+                                                .or(() -> objection.apply(it)))
+                        .map(Backup::label);
+        String firstAfter = labels.get(good.map(labels::indexOf).orElse(labels.size()) - 1);
+        return Optional.of(
+                new Damage(
+                        details(tool, newest).damagedFiles().orElse(List.of()),
+                        known.get(firstAfter).finishedAt(),
+                        good));
+    }
+
+    private List<String> lacking(BackupTool tool, Backup backup, Set<String> tablespaces)
+            throws IOException {
+        Set<String> missing = new TreeSet<>(tablespaces);
+        if (!missing.isEmpty()) {
+            missing.removeAll(details(tool, backup).tablespaces().keySet());
+        }
+        return List.copyOf(missing);
+    }
+
+    private Backup details(BackupTool tool, Backup backup) throws IOException {
+        if (!described.containsKey(backup.label())) {
+            described.put(backup.label(), tool.describe(backup.label()));
+        }
+        return described.get(backup.label());
     }
 
     private Optional<Backup> firstUsable(

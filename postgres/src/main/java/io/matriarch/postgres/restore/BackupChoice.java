@@ -63,6 +63,7 @@ final class BackupChoice {
         }
         if (source.backup().isPresent()) {
             checkUpgradeAfter(source.backup().get()).ifPresent(notes);
+            source.backup().get().damageNote().ifPresent(notes);
         }
         for (String name : tool.unreadableRepositories()) {
             notes.accept("Could not read " + name + ", which may have newer backups and WAL.");

@@ -12,14 +12,19 @@ import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,6 +107,8 @@ public final class BackupMonitor implements AutoCloseable {
                 && !backups.isTooOld()
                 && backups.listing().error().isEmpty()
                 && backups.listing().deleted().isEmpty()
+                && !backups.listing().flaws().nearlyFull()
+                && backups.listing().flaws().newTablespaces().isEmpty()
                 && !backups.needsFullBackup();
     }
 
@@ -170,7 +177,8 @@ public final class BackupMonitor implements AutoCloseable {
             Listing found =
                     used.list(
                             BackupTool.of(cluster.config, programs),
-                            backup -> backup.objection(cluster.major, cluster.systemId, branch));
+                            backup -> backup.objection(cluster.major, cluster.systemId, branch),
+                            tablespaces());
             publish(
                     cluster,
                     found,
@@ -183,6 +191,15 @@ public final class BackupMonitor implements AutoCloseable {
             if (!cancellation.cancelled()) {
                 publish(cluster, Listing.unknown(Optional.of(ErrorText.of(e))), Optional.empty());
             }
+        }
+    }
+
+    private Set<String> tablespaces() throws IOException {
+        try (Stream<Path> links = Files.list(installation.get().dataPath().resolve("pg_tblspc"))) {
+            return links.filter(Files::isSymbolicLink)
+                    .map(link -> link.getFileName().toString())
+                    .filter(name -> name.matches("\\d+"))
+                    .collect(Collectors.toSet());
         }
     }
 

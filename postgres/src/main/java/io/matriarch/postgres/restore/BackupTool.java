@@ -19,7 +19,10 @@ interface BackupTool {
 
     Backup describe(String label) throws IOException;
 
-    /** Like {@link #describe}, but it may leave out the tablespaces to save a call. */
+    /**
+     * Like {@link #describe}, but it may leave out the tablespaces and the names of damaged files
+     * to save a call.
+     */
     default Backup summarize(String label) throws IOException {
         return describe(label);
     }
@@ -32,6 +35,11 @@ interface BackupTool {
     /** Those of {@link #labels} whose files, or the files of a backup that they need, are gone. */
     default List<String> deletedBackups() throws IOException {
         return List.of();
+    }
+
+    /** Whether the backup job has found a repository's disk nearly full. */
+    default boolean isNearlyFull() throws IOException {
+        return false;
     }
 
     /** The repositories whose backups {@link #labels} has left out. */

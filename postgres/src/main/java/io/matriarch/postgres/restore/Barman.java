@@ -74,7 +74,8 @@ record Barman(RestoreConfig config, String server, ProgramRunner programs) imple
                 base.integer("timeline"),
                 Lsn.parse(base.required("end_lsn")),
                 bytes,
-                Backup.tablespaces(backup.children("tablespaces"), "location"));
+                Backup.tablespaces(backup.children("tablespaces"), "location"),
+                Optional.empty());
     }
 
     @Override

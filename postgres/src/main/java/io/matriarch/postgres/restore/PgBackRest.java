@@ -40,6 +40,9 @@ final class PgBackRest implements BackupTool {
     /** The repository of each backup that was described. */
     private final Map<String, Integer> repositories = new HashMap<>();
 
+    /** The output of {@code repo-ls backup/STANZA} for each repository, as of the overview. */
+    private final Map<Integer, List<String>> directories = new HashMap<>();
+
     private Optional<Fields> overview = Optional.empty();
 
     PgBackRest(RestoreConfig config, String stanza, ProgramRunner programs) {
@@ -71,6 +74,7 @@ final class PgBackRest implements BackupTool {
     @Override
     public Optional<List<String>> labels() throws IOException {
         overview = Optional.empty();
+        directories.clear();
         Fields info = overview();
         for (Fields repository : info.children("repo")) {
             Optional<String> error = PgBackRestInfo.error(repository);
@@ -127,27 +131,37 @@ final class PgBackRest implements BackupTool {
 
     @Override
     public List<String> deletedBackups() throws IOException {
-        Map<Integer, List<String>> directories = new HashMap<>();
         List<String> deleted = new ArrayList<>();
         for (Fields backup : overview().children("backup")) {
-            int repository = backup.child("database").integer("repo-key");
-            if (!directories.containsKey(repository)) {
-                directories.put(
-                        repository,
-                        programs.query(
-                                        words(
-                                                "repo-ls",
-                                                "--log-level-console=error",
-                                                "--repo=" + repository,
-                                                "backup/" + stanza))
-                                .lines()
-                                .toList());
-            }
-            if (!PgBackRestInfo.isComplete(backup, directories.get(repository))) {
+            if (!PgBackRestInfo.isComplete(backup, directoryOf(backup))) {
                 deleted.add(backup.required("label"));
             }
         }
         return deleted;
+    }
+
+    @Override
+    public boolean isNearlyFull() throws IOException {
+        for (Fields backup : overview().children("backup")) {
+            if (directoryOf(backup).contains(PgBackRestInfo.FULL_MARKER)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<String> directoryOf(Fields backup) throws IOException {
+        int repository = backup.child("database").integer("repo-key");
+        if (!directories.containsKey(repository)) {
+            List<String> words =
+                    words(
+                            "repo-ls",
+                            "--log-level-console=error",
+                            "--repo=" + repository,
+                            "backup/" + stanza);
+            directories.put(repository, programs.query(words).lines().toList());
+        }
+        return directories.get(repository);
     }
 
     private Backup read(Fields info, String label) throws IOException {
@@ -180,7 +194,8 @@ final class PgBackRest implements BackupTool {
                 timeline,
                 backup.child("lsn").text("stop").map(Lsn::parse).orElse(Lsn.ZERO),
                 backup.child("info").number("size").orElse(0L),
-                Backup.tablespaces(backup.children("tablespace"), "destination"));
+                Backup.tablespaces(backup.children("tablespace"), "destination"),
+                Optional.of(backup.texts("error-list")).filter(any -> backup.truthy("error")));
     }
 
     @Override

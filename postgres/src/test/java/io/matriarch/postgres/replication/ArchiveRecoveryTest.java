@@ -209,4 +209,25 @@ class ArchiveRecoveryTest {
         awaitChecked(second, 4);
         assertThat(lab.recover(second)).isEqualTo("a,b,c,d");
     }
+
+    /** pgBackRest's asynchronous mode goes on after a segment has failed. */
+    @Test
+    @Tag("long")
+    void aSegmentThatIsMissingLongBeforeTheFailoverIsArchived() throws Exception {
+        begin(Tool.PGBACKREST_ASYNC, node -> {});
+        Node next = lab.standby("next", lab.first);
+        String skipped = commit(lab.first, "skipped");
+        String last = skipped;
+        for (int i = 0; i < 20; i++) {
+            last = commit(lab.first, "later", next);
+        }
+        awaitArchived(lab.first, last);
+        stop(lab.first, StopMode.IMMEDIATE);
+        lab.shell("rm @/archive/archive/demo/*/*/" + skipped + "-*");
+
+        next.mustRun(new PostgresAction.Promote(1));
+        ArchiveLab.awaitChecked(next, 2);
+
+        assertThat(lab.recover(next)).startsWith("skipped,later");
+    }
 }

@@ -43,7 +43,8 @@ class BackupTest {
                         timeline,
                         Lsn.parse(end),
                         0,
-                        Map.of());
+                        Map.of(),
+                        Optional.empty());
 
         Optional<String> found = backup.objection(15, "77", branch);
 

@@ -66,7 +66,8 @@ class RecoveryRulesTest {
                         timeline,
                         Lsn.parse(end),
                         0,
-                        Map.of());
+                        Map.of(),
+                        Optional.empty());
         assertThat(
                         backup.objection(
                                         RestoreTarget.of(kind, value),

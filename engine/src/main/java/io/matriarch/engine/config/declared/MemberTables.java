@@ -115,6 +115,7 @@ final class MemberTables {
             options | lines | | reload | More arguments for `pgbackrest restore`, `barman recover` or your own command, one in each entry.
             restore_command | text | | reload | Reads one file from the WAL archive. The default is the backup tool's own, or else the one in `postgresql.recovery_conf`.
             backup_max_age | time | 9d | reload | [Report a problem](backup-tools.md#backup-monitoring) if the newest backup is older. 0 turns the check off. The leader's value applies.
+            backup_retention | time | 0 | reload | How far back the backup tool can restore. It only tells [`backup_damaged`](backup-tools.md#backup-monitoring) when the last good backup expires. 0 means unknown.
             test_interval | time | 0 | reload | How often `restore --test --if-due` runs a [restore test](backup-tools.md#scheduled-restore-tests). 0 means never. The leader's value applies.
             """;
 

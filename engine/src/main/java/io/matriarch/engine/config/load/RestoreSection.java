@@ -33,6 +33,7 @@ final class RestoreSection {
                         section.lines("options"),
                         section.text("restore_command"),
                         time(section, "backup_max_age"),
+                        time(section, "backup_retention"),
                         time(section, "test_interval")));
     }
 

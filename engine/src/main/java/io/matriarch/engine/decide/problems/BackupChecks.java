@@ -4,18 +4,85 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.port.BackupState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Finds backups that are missing or too old, and a repository that cannot be read. */
+/** Finds backups that are missing, too old or damaged, and a repository that cannot be read. */
 record BackupChecks(Situation s, BackupState backups) {
     /** A first backup that takes longer may hang. */
     private static final Duration FIRST_BACKUP_LIMIT = Duration.ofDays(1);
 
-    Optional<Finding> check() {
+    private static final int NAMED_FILES = 5;
+
+    List<Finding> check() {
         // An unreadable repository may have the newest backup. A standby cluster takes no backups.
-        return backups.listing().error().isPresent() || s.followsOtherSite()
-                ? backups.listing().error().map(this::unreadable)
-                : missing().or(this::tooOld);
+        if (backups.listing().error().isPresent() || s.followsOtherSite()) {
+            return backups.listing().error().map(this::unreadable).stream().toList();
+        }
+        return Stream.of(
+                        full(),
+                        missing().or(this::newTablespace).or(this::tooOld),
+                        backups.listing().flaws().damage().map(this::damaged))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<Finding> full() {
+        return Optional.of(
+                        Finding.of(
+                                        ProblemCode.BACKUP_REPOSITORY_FULL,
+                                        "the backup repository is full, or nearly so")
+                                .withEvidence(
+                                        "the backup timer has found less than 5% of its disk free; on a full disk, backups and WAL archiving fail")
+                                .withRemedy(ArchiveChecks.FREE_THE_REPOSITORY))
+                .filter(any -> backups.listing().flaws().nearlyFull());
+    }
+
+    private Optional<Finding> newTablespace() {
+        return Optional.of(backups.listing().flaws().newTablespaces())
+                .filter(oids -> !oids.isEmpty())
+                .map(
+                        oids ->
+                                Finding.of(
+                                                ProblemCode.BACKUP_MISSING,
+                                                "a tablespace is newer than all backups")
+                                        .withEvidence(
+                                                "the newest backup lacks pg_tblspc/%s, so a restore beside the cluster stops at the CREATE TABLESPACE"
+                                                        .formatted(
+                                                                String.join(", pg_tblspc/", oids)))
+                                        .withRemedy(
+                                                "take a backup; with the section \"backup\" in cluster.yml, the timer starts one within 5 minutes"));
+    }
+
+    private Finding damaged(BackupState.Damage damage) {
+        List<String> files = damage.files();
+        String named =
+                String.join(", ", files.subList(0, Math.min(files.size(), NAMED_FILES)))
+                        + (files.size() > NAMED_FILES
+                                ? " and %d more files".formatted(files.size() - NAMED_FILES)
+                                : "");
+        String expiry =
+                backups.config()
+                        .backupRetention()
+                        .map(retention -> "can expire from " + damage.since().plus(retention))
+                        .orElse("expires by the backup tool's retention");
+        return Finding.of(
+                        ProblemCode.BACKUP_DAMAGED,
+                        "the newest backup has damaged pages, so the database that it copied has them too")
+                .withEvidence(
+                        "backup %s found invalid page checksums in %s; %s"
+                                .formatted(
+                                        backups.listing().window().orElseThrow().newestLabel(),
+                                        named,
+                                        damage.lastGood()
+                                                .map(
+                                                        label ->
+                                                                "the last good backup, %s, %s"
+                                                                        .formatted(label, expiry))
+                                                .orElse("there is no good backup")))
+                .withRemedy(
+                        "keep the last good backup from expiring; switch over to a member that can read these files, reinitialize the damaged one, and take a full backup");
     }
 
     private Finding unreadable(String error) {
@@ -88,7 +155,7 @@ record BackupChecks(Situation s, BackupState backups) {
     private Finding withRemedy(Finding finding) {
         String command = backups.fullBackupCommand(s.me().scope());
         return finding.withRemedy(
-                "check the timer or cron job that takes the backups, and its log; then start that job, or run \"%s\" with the job's host, user and options. With the section \"backup\" in cluster.yml, run \"matriarchctl apply\", and read \"journalctl -u matriarch-%s-backup\" on the repository host or the primary"
+                "check the timer or cron job that takes the backups, and its log; then start that job, or run \"%s\" with the job's host, user and options. With the section \"backup\" in cluster.yml, run \"matriarchctl backup\" and \"matriarchctl apply\", and read \"journalctl -u matriarch-%s-backup\" on the repository host or the primary"
                         .formatted(command, s.me().scope()));
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.engine.decide.problems;
 
-import static io.matriarch.engine.model.ProblemCode.ARCHIVER_FAILING;
 import static io.matriarch.engine.model.ProblemCode.DISK_NEARLY_FULL;
 import static io.matriarch.engine.model.ProblemCode.SLOT_RETAINS_WAL;
 
@@ -13,7 +12,6 @@ import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.ServerDiagnostics;
-import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
 import io.matriarch.engine.port.ServerDiagnostics.Disk;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +37,7 @@ final class DiskChecks {
     }
 
     List<Finding> check() {
-        return Stream.of(fullDisk(), retainedWal(), server.archiver().map(this::archiverFailing))
+        return Stream.of(fullDisk(), retainedWal(), ArchiveChecks.archiver(server, name))
                 .flatMap(Optional::stream)
                 .map(finding -> finding.about(name))
                 .toList();
@@ -129,19 +127,5 @@ final class DiskChecks {
                         remedy, Commands.ctl(s, "edit-config", "-s", "slots." + slot + "=null"))
                 : finding.withRemedy(
                         remedy, Commands.sql(s, "SELECT pg_drop_replication_slot('" + slot + "')"));
-    }
-
-    private Finding archiverFailing(ArchiverFailure failure) {
-        String evidence =
-                "could not archive \"%s\"%s; WAL files waiting: %d"
-                        .formatted(
-                                failure.file(),
-                                failure.error().isEmpty() ? "" : ": " + failure.error(),
-                                failure.waitingFiles());
-        return Finding.of(ARCHIVER_FAILING, "WAL archiving fails on " + name)
-                .withEvidence(evidence)
-                .withRemedy(
-                        "repair archive_command or the archive; PostgreSQL's log on %s has the command's whole output"
-                                .formatted(name));
     }
 }

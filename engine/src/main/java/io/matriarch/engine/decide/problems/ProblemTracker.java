@@ -43,7 +43,7 @@ public final class ProblemTracker {
         findings.addAll(new DcsChecks(s, facts.dcs()).check());
         CrossSiteChecks.check(s).ifPresent(findings::add);
         Optional<BackupState> backups = facts.backups().filter(any -> !s.namesOtherLeader());
-        backups.flatMap(it -> new BackupChecks(s, it).check()).ifPresent(findings::add);
+        backups.ifPresent(it -> findings.addAll(new BackupChecks(s, it).check()));
         RestoreTestChecks.check(s, backups).ifPresent(findings::add);
         findings.addAll(new AvailabilityChecks(facts).check());
         findings.addAll(new CommitChecks(facts).check());

@@ -30,8 +30,10 @@ public final class Problems {
                     ProblemCode.RAFT_NO_SPARE_VOTER,
                     ProblemCode.RAFT_VOTER_SLOW,
                     ProblemCode.BACKUP_REPOSITORY_UNREADABLE,
+                    ProblemCode.BACKUP_REPOSITORY_FULL,
                     ProblemCode.BACKUP_MISSING,
                     ProblemCode.BACKUP_TOO_OLD,
+                    ProblemCode.BACKUP_DAMAGED,
                     ProblemCode.RESTORE_TEST_OVERDUE,
                     ProblemCode.DISK_NEARLY_FULL);
 

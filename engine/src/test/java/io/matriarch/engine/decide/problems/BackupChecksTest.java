@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.model.Records;
 import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.BackupState.Phase;
@@ -38,7 +39,18 @@ class BackupChecksTest {
                 Optional.ofNullable(error),
                 List.of(deleted),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                BackupState.Flaws.NONE);
+    }
+
+    static Listing with(BackupState.Flaws flaws) {
+        return Records.with(listing(Phase.RESTORABLE, 1, null), "flaws", flaws);
+    }
+
+    static Listing damaged() {
+        BackupState.Damage damage =
+                new BackupState.Damage(List.of("base/5/16384"), ago(24), Optional.of("B5"));
+        return with(new BackupState.Flaws(Optional.of(damage), List.of(), false, false));
     }
 
     static BackupState state(Listing listing, int maxAge, int testInterval, int unchangedFor) {
@@ -50,6 +62,7 @@ class BackupChecksTest {
                         List.of(),
                         Optional.empty(),
                         hours(maxAge),
+                        hours(24 * 14),
                         hours(testInterval));
         return new BackupState(
                 config, NOW, listing, Optional.empty(), Duration.ofHours(unchangedFor));
@@ -121,6 +134,25 @@ class BackupChecksTest {
                         .where(s -> s.configured("restore_test", result))
                         .backups(state(listing(Phase.RESTORABLE, 1, null), 48, interval, knownFor));
         assertThat(codes(incident)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest(name = "WAL has waited {0} s with an archive_timeout of {1} s")
+    @CsvSource({
+        "180, 60, ''",
+        "181, 60, archive_lagging",
+        "181, 0, archive_lagging",
+        "7200, 3600, ''",
+        "7201, 3600, archive_lagging"
+    })
+    void aBurstOfWalIsNoProblem(int waited, int archiveTimeout, String expected) {
+        assertThat(codes(onPrimary().archiveLag(waited, archiveTimeout))).isEqualTo(expected);
+    }
+
+    @Test
+    void aDamagedBackupCanAlsoBeTooOld() {
+        Listing old = Records.with(listing(Phase.RESTORABLE, 49, null), "flaws", damaged().flaws());
+        assertThat(codes(onPrimary().backups(state(old, 48, 0, 0))))
+                .isEqualTo("backup_too_old backup_damaged");
     }
 
     @Test

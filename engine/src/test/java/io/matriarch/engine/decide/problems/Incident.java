@@ -168,6 +168,17 @@ final class Incident {
         return diagnosed("archiver", new ArchiverFailure(file, "", waiting));
     }
 
+    Incident archiveLag(int seconds, int archiveTimeout) {
+        return diagnosed(
+                "archiveLag",
+                new ServerDiagnostics.ArchiveLag(
+                        Duration.ofSeconds(seconds), 31, Duration.ofSeconds(archiveTimeout)));
+    }
+
+    Incident archiver(String file, String error) {
+        return diagnosed("archiver", new ArchiverFailure(file, error, 1));
+    }
+
     Incident archiveGap(ArchiveGap.Cause cause, String detail) {
         return diagnosed("archiveGap", new ArchiveGap(cause, 3, detail, "/checked_3"));
     }

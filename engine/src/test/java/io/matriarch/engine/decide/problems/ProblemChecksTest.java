@@ -23,6 +23,7 @@ import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.ArchiveGap;
+import io.matriarch.engine.port.BackupState.Flaws;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.BackupState.Phase;
 import io.matriarch.engine.port.DcsDiagnosis;
@@ -276,6 +277,26 @@ class ProblemChecksTest {
                         "still lists B3",
                         "pgbackrest --stanza=demo --type=full backup"),
                 new Row(
+                        withBackups(
+                                BackupChecksTest.with(
+                                        new Flaws(
+                                                Optional.empty(), List.of("16390"), true, false))),
+                        "warning backup_missing",
+                        "lacks pg_tblspc/16390",
+                        "take a backup"),
+                new Row(
+                        withBackups(
+                                BackupChecksTest.with(
+                                        new Flaws(Optional.empty(), List.of(), false, true))),
+                        "warning backup_repository_full",
+                        "less than 5%",
+                        "lower keep_days"),
+                new Row(
+                        withBackups(BackupChecksTest.damaged()),
+                        "warning backup_damaged",
+                        "in base/5/16384; the last good backup, B5, can expire from 2026-03-14T00:00:00Z",
+                        "keep the last good backup"),
+                new Row(
                         withBackups(BackupChecksTest.listing(Phase.RESTORABLE, 49, null)),
                         "warning backup_too_old",
                         "backup B7 was finished at 2026-02-26T23:00:00Z",
@@ -471,6 +492,16 @@ class ProblemChecksTest {
                         "warning archiver_failing",
                         "\"0001\"; WAL files waiting: 12",
                         "repair archive_command"),
+                new Row(
+                        onPrimary().archiver("0001", "[28] No space left on device"),
+                        "warning archiver_failing",
+                        "No space left",
+                        "lower keep_days"),
+                new Row(
+                        onPrimary().archiveLag(361, 60),
+                        "warning archive_lagging",
+                        "31 WAL files are waiting, the oldest for 6 minutes",
+                        "check the bandwidth"),
                 new Row(
                         onPrimary().archiveGap(ArchiveGap.Cause.LOST, "file 7"),
                         "warning archive_gap",
