@@ -144,6 +144,11 @@ final class MeantDifferences {
                             "[changes a generated cluster](apply.md)"),
                     added(
                             Section.TOOL,
+                            "(backup|list-backups)( .*)?",
+                            ONLY_HERE,
+                            "[take and list backups](backups.md#take-and-list-backups)"),
+                    added(
+                            Section.TOOL,
                             "backup-if-due.*",
                             ONLY_HERE,
                             "the [backup timer](backups.md#the-schedule)"),

@@ -7,7 +7,6 @@ import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.generate.Revision;
-import io.matriarch.cli.generate.SshOptions;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
@@ -19,7 +18,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -82,10 +80,8 @@ public record Apply(
     }
 
     private Verdict connectAndRun(Renewal renewal) throws InterruptedException {
-        List<String> sshOptions = new ArrayList<>(options.ssh());
-        cluster.section(SshOptions.class)
-                .ifPresent(section -> sshOptions.addAll(section.arguments()));
-        try (SshConnections connections = new SshConnections(sshOptions, surroundings.nap())) {
+        try (SshConnections connections =
+                SshConnections.of(cluster, options.ssh(), surroundings.nap())) {
             return planAndRun(
                     new Ssh(connections, cluster.configDir(), options.timeout()), renewal, true);
         }

@@ -77,9 +77,7 @@ record BackupChecks(Facts facts, BackupSection section, ApplyPlan plan) {
         if (!archives(facts, wanted)) {
             refuseSetting(ARCHIVE_COMMAND);
         }
-        if (!wanted.get(Node.PARAMETERS + "archive_mode").matches("on|true|always")) {
-            refuseSetting(Node.PARAMETERS + "archive_mode");
-        }
+        checkArchiveMode(member);
         if (facts.hosts().anyMatch(it -> archives(facts, it.config()))) {
             return;
         }
@@ -102,6 +100,20 @@ record BackupChecks(Facts facts, BackupSection section, ApplyPlan plan) {
                         refuseToReplace(path);
                     }
                 });
+    }
+
+    private void checkArchiveMode(Node member) {
+        String path = Node.PARAMETERS + "archive_mode";
+        String mode = member.wanted().get(path);
+        if (!mode.matches("on|true|always")) {
+            refuseSetting(path);
+        } else if (mode.equals("always")
+                && !facts.isStandbyCluster()
+                && !"n".equals(section.options().get("archive-mode-check"))) {
+            plan.refuseIf(
+                    !member.host().config().get(path).equals(mode),
+                    "pgBackRest takes no backup with archive_mode: always, because the standbys' WAL files can differ from the primary's; remove that parameter from cluster.yml");
+        }
     }
 
     private void refuseSetting(String path) {

@@ -13,18 +13,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The files that a host needs for backups: pgBackRest's configuration, its certificates, and
  * systemd units. Pure.
  *
  * @param member empty for the repository host
+ * @param cpus of the host
+ * @param ipv6 the host has a global IPv6 address
  */
-record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterNode> member) {
+record BackupFiles(
+        ClusterFiles source,
+        BackupSection section,
+        Optional<ClusterNode> member,
+        int cpus,
+        boolean ipv6) {
     private static final String HEADER = "# Generated from cluster.yml; make changes there.\n";
 
-    /** The sandbox keeps a client from writing anywhere else, such as to ~/.ssh. */
+    /**
+     * The sandbox keeps a client from writing anywhere else, such as to ~/.ssh. Each connection has
+     * a process of its own, which a restart leaves alone, so that a running backup goes on. On
+     * SIGTERM, the server would end them.
+     */
     private static final String SERVER =
             """
             [Unit]
@@ -36,6 +46,10 @@ record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterN
             [Service]
             User=postgres
             ExecStart=/usr/bin/env %s server
+            KillMode=process
+            KillSignal=SIGKILL
+            SuccessExitStatus=SIGKILL
+            Nice=%4$d
             Restart=always
             RestartSec=5
             NoNewPrivileges=yes
@@ -56,7 +70,7 @@ record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterN
             Nice=10
             SyslogIdentifier=matriarchctl
             ExecStart=/usr/bin/env matriarchctl -c %s
-            """;
+            %s""";
 
     private static final String TIMER =
             """
@@ -69,11 +83,11 @@ record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterN
             WantedBy=timers.target
             """;
 
-    private ClusterSpec cluster() {
+    ClusterSpec cluster() {
         return source.cluster();
     }
 
-    private Repository repository() {
+    Repository repository() {
         return section.repository();
     }
 
@@ -81,7 +95,7 @@ record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterN
         return BackupSection.directory(cluster).resolve(name).toString();
     }
 
-    private String path(String name) {
+    String path(String name) {
         return path(cluster(), name);
     }
 
@@ -110,7 +124,12 @@ record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterN
             files.put(path("tls.pem"), BackupCertificates.of(source, member));
             files.put(
                     unit("pgbackrest.service"),
-                    HEADER + SERVER.formatted(name, BackupSection.command(cluster()), writable));
+                    HEADER
+                            + SERVER.formatted(
+                                    name,
+                                    BackupSection.command(cluster()),
+                                    writable,
+                                    member.isPresent() ? 10 : 0));
         }
         if (accessesStorage()) {
             String title = "Back up the cluster %s if a backup is due".formatted(name);
@@ -118,13 +137,18 @@ record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterN
                     "%s backup-if-due --pgbackrest-config %s --hour %d"
                             .formatted(ctl, path(BackupSection.CONFIG), section.hour());
             String condition = member.map(this::onlyOnPrimary).orElse("");
-            files.put(unit("backup.service"), HEADER + JOB.formatted(title, condition, command));
+            String state =
+                    "RuntimeDirectory=matriarch-%s-backup\nRuntimeDirectoryPreserve=yes\n"
+                            .formatted(name);
+            files.put(
+                    unit("backup.service"),
+                    HEADER + JOB.formatted(title, condition, command, state));
             files.put(unit("backup.timer"), HEADER + TIMER.formatted(title, "*:0/5", "0"));
         }
         if (member.isPresent() && section.testDays() > 0) {
             String title = "Test a restore of the cluster %s if a test is due".formatted(name);
             String command = "%s restore %s --test --if-due".formatted(ctl, name);
-            files.put(unit("restore-test.service"), HEADER + JOB.formatted(title, "", command));
+            files.put(unit("restore-test.service"), HEADER + JOB.formatted(title, "", command, ""));
             files.put(
                     unit("restore-test.timer"), HEADER + TIMER.formatted(title, "hourly", "30min"));
         }
@@ -143,81 +167,11 @@ record BackupFiles(ClusterFiles source, BackupSection section, Optional<ClusterN
         return ClusterConfigs.text(Map.of("scope", cluster().name(), "ctl", ctl));
     }
 
-    private ConfigFile settings(ClusterNode node) {
+    ConfigFile settings(ClusterNode node) {
         return ConfigFile.of(source.of(node, ClusterDirectory.MEMBER_CONFIG));
     }
 
     String config() {
-        Map<String, String> global =
-                new TreeMap<>(Map.of("compress-type", "zst", "log-level-file", "off"));
-        if (accessesStorage()) {
-            global.putAll(repository().options());
-            global.put("repo1-retention-full-type", "time");
-            global.put("repo1-retention-full", Integer.toString(section.keepDays()));
-            global.put("repo1-bundle", "y");
-            global.put("start-fast", "y");
-            // After a failover, the former primary can still write to its unfinished backup.
-            global.put("resume", "n");
-        }
-        repository().host().ifPresent(host -> addTls(global, host));
-        global.putAll(section.options());
-        Map<String, String> stanza = new TreeMap<>();
-        List<ClusterNode> servers = member.map(List::of).orElse(cluster().members());
-        for (ClusterNode node : servers) {
-            addServer(stanza, "pg" + (servers.indexOf(node) + 1), node);
-        }
-        return HEADER
-                + "# Repository: %s\n[global]\n%s\n[global:backup]\nlog-level-console=info\n\n[%s]\n%s"
-                        .formatted(repository(), lines(global), cluster().name(), lines(stanza));
-    }
-
-    private void addTls(Map<String, String> global, String repositoryHost) {
-        String own = member.map(ClusterNode::host).orElse(repositoryHost);
-        String client =
-                member.isPresent() ? BackupCertificates.REPOSITORY : BackupCertificates.MEMBER;
-        // A host's own name often resolves to a loopback address.
-        global.put("tls-server-address", own.matches("[\\d.]+|.*:.*") ? own : "*");
-        global.put("tls-server-port", Integer.toString(repository().port()));
-        global.put("tls-server-auth", client + "=" + cluster().name());
-        // Otherwise a backup would wait 30 minutes for a host that has lost its power.
-        global.put("tcp-keep-alive-idle", "30");
-        global.put("tcp-keep-alive-interval", "10");
-        global.put("tcp-keep-alive-count", "3");
-        addCertificates(global, "tls-server");
-        member.ifPresent(any -> addRemote(global, "repo1-host", repositoryHost));
-    }
-
-    private void addServer(Map<String, String> stanza, String prefix, ClusterNode node) {
-        ConfigFile settings = settings(node);
-        stanza.put(prefix + "-path", settings.get("postgresql.data_dir").replaceFirst("/+$", ""));
-        stanza.put(prefix + "-port", Integer.toString(node.ports().postgres()));
-        stanza.put(prefix + "-user", settings.get("postgresql.authentication.superuser.username"));
-        stanza.put(
-                prefix + "-socket-path",
-                settings.get(Node.PARAMETERS + "unix_socket_directories").split(",", 2)[0].strip());
-        if (member.isEmpty()) {
-            addRemote(stanza, prefix + "-host", node.host());
-        }
-    }
-
-    private void addRemote(Map<String, String> options, String prefix, String host) {
-        options.put(prefix, host);
-        options.put(prefix + "-type", "tls");
-        options.put(prefix + "-port", Integer.toString(repository().port()));
-        options.put(prefix + "-config", path(BackupSection.CONFIG));
-        addCertificates(options, prefix);
-    }
-
-    private void addCertificates(Map<String, String> options, String prefix) {
-        options.put(prefix + "-ca-file", path("tls-ca.crt"));
-        options.put(prefix + "-cert-file", path("tls.pem"));
-        options.put(prefix + "-key-file", path("tls.pem"));
-    }
-
-    private static String lines(Map<String, String> options) {
-        return options.entrySet().stream()
-                .filter(option -> !option.getValue().isEmpty())
-                .map(option -> option.getKey() + "=" + option.getValue() + "\n")
-                .collect(Collectors.joining());
+        return HEADER + new PgBackRestConfig(this).text();
     }
 }

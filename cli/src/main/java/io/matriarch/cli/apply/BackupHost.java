@@ -1,8 +1,6 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterSpec;
-import io.matriarch.engine.restore.PgBackRestInfo;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +24,14 @@ record BackupHost(
         DIRECTORY_ID,
         /** The location of the repository in the installed files. */
         REPOSITORY,
-        REPOSITORY_HOST,
+        /** The installed configuration of pgBackRest. */
+        CONFIG,
+        /** The state of the checks of the installed files, until they have passed. */
+        CHECK_DUE,
+        /** The host takes a backup now. */
+        BACKUP_RUNNING,
+        /** The running members that a repository host would no longer back up. */
+        FORMER_MEMBERS,
         /** The CA of the cluster that a repository host serves under this name. */
         CLUSTER_CA,
         /**
@@ -41,10 +46,7 @@ record BackupHost(
         /** The cron tables that mention pgBackRest. */
         CRON,
         /** The files of PostgreSQL have an {@code archive_command}. */
-        ARCHIVE_COMMAND,
-        INFO,
-        DIRECTORIES,
-        UNREADABLE
+        ARCHIVE_COMMAND
     }
 
     /** Calls a function of {@code backup.sh}. */
@@ -88,22 +90,30 @@ record BackupHost(
                     "it is on a local disk (%s), so the backups would be lost with that host; mount shared storage there, or set allow_local_disk: true"
                             .formatted(get(Fact.LOCAL_DISK)));
         }
-        return has(Fact.INFO)
-                ? RepositoryListing.parse(get(Fact.INFO), get(Fact.DIRECTORIES))
-                : RepositoryListing.unreadable(
-                        PgBackRestInfo.cause(get(Fact.UNREACHABLE) + get(Fact.UNREADABLE)));
+        return RepositoryListing.of(values);
     }
 
-    boolean keepsConfig() {
-        return files().changes().stream().noneMatch(it -> it.endsWith("/" + BackupSection.CONFIG));
+    /** Empty text if the installed configuration lacks the option. */
+    String installedOption(String name) {
+        return PgBackRestConfig.options(get(Fact.CONFIG)).getOrDefault(name, "");
     }
 
-    /** Whether this member's new files would not fit those that the repository host has now. */
-    boolean changesProtocol() {
-        return isMember()
-                && files().exist()
-                && (!keepsConfig()
-                        || files().changes().stream().anyMatch(it -> it.endsWith("/tls-ca.crt")));
+    /** The options of pgBackRest that change, with their new values; empty text for a removal. */
+    Map<String, String> changedOptions() {
+        Map<String, String> installed = PgBackRestConfig.options(get(Fact.CONFIG));
+        Map<String, String> changed =
+                PgBackRestConfig.options(wanted.map(BackupFiles::config).orElse(""));
+        installed.keySet().forEach(name -> changed.putIfAbsent(name, ""));
+        changed.entrySet().removeAll(installed.entrySet());
+        return changed;
+    }
+
+    /** Whether the host reaches the repository as before. If so, a failure there is an outage. */
+    boolean keepsAccess() {
+        return changedOptions().keySet().stream()
+                        .noneMatch(name -> name.matches("repo1-(?!retention|bundle).*"))
+                && files().changes().stream()
+                        .noneMatch(it -> it.endsWith("/tls-ca.crt") && isMember());
     }
 
     boolean needsInstall() {

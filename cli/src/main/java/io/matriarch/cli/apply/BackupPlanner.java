@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.apply.BackupSteps.Check;
+import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.engine.model.RestoreTestResult;
@@ -24,37 +26,45 @@ record BackupPlanner(BackupSetup setup) implements SectionPlanner {
 
     @Override
     public void beforeMembers(ApplyPlan plan) {
-        boolean changing = setup.isChanging();
-        List<BackupHost> readers =
-                setup.wanted.stream().filter(it -> it.listing().error().isEmpty()).toList();
-        if (changing && setup.repository().isSharedDirectory() && readers.size() > 1) {
-            plan.add(new BackupSteps.CheckSharing(setup.repository(), readers));
-        }
+        checkSharedDirectory(plan);
+        expireBackups(plan);
         add(
                 plan,
                 BackupSteps.Install::new,
                 host -> setup.wanted.contains(host) && !host.isMember() && host.needsInstall());
         // A repository host in use may just have got a new CA or port, which the members need at
         // once.
-        boolean checksAccess = changing && setup.repository().host().isPresent();
-        add(
-                plan,
-                BackupSteps.CheckAccess::new,
-                host -> checksAccess && !setup.isInUse() && host.isMember());
+        checkAccess(!setup.isInUse(), plan);
         // Only the members' files tell a repeated run which host had the repository.
         add(plan, BackupSteps.Remove::new, host -> host.isFormer() && setup.section.isPresent());
         add(plan, BackupSteps.Install::new, host -> host.isMember() && host.needsInstall());
-        add(
-                plan,
-                BackupSteps.CheckAccess::new,
-                host -> checksAccess && setup.isInUse() && host.isMember());
-        if (setup.lacksStanza()) {
-            setup.memberWithData()
-                    .ifPresent(
-                            host ->
-                                    plan.add(
-                                            new BackupSteps.CreateStanza(
-                                                    setup.repository(), host)));
+        checkAccess(setup.isInUse(), plan);
+        createStanza(setup.memberWithData(), plan);
+    }
+
+    private void checkSharedDirectory(ApplyPlan plan) {
+        List<BackupHost> readers =
+                setup.wanted.stream().filter(it -> it.listing().error().isEmpty()).toList();
+        if (setup.isChanging() && setup.repository().isSharedDirectory() && readers.size() > 1) {
+            plan.add(new BackupSteps.CheckSharing(setup.repository(), readers));
+        }
+    }
+
+    private void expireBackups(ApplyPlan plan) {
+        if (setup.expiresNow()) {
+            plan.add(new BackupSteps.Expire(setup.reader().orElseThrow(), setup.expiring()));
+        }
+    }
+
+    private void checkAccess(boolean now, ApplyPlan plan) {
+        if (now && setup.isChanging() && setup.repository().host().isPresent()) {
+            add(plan, BackupSteps.CheckAccess::new, BackupHost::isMember);
+        }
+    }
+
+    private void createStanza(Optional<BackupHost> member, ApplyPlan plan) {
+        if (setup.lacksStanza() && member.isPresent()) {
+            plan.add(new BackupSteps.CreateStanza(setup.repository(), member.get()));
         }
     }
 
@@ -83,10 +93,25 @@ record BackupPlanner(BackupSetup setup) implements SectionPlanner {
                     plan,
                     BackupSteps.Remove::new,
                     host -> host.isFormer() && setup.node(host).isPresent());
-            return;
+        } else {
+            createStanza(
+                    setup.wanted.stream()
+                            .filter(it -> it.isMember() && setup.memberWithData().isEmpty())
+                            .findFirst(),
+                    plan);
+            boolean ready = canBackUp(plan);
+            boolean backup = ready && needsBackup();
+            checkArchiving(
+                    ready && (backup || setup.isChanging() || setup.dueCheck().isPresent()), plan);
+            takeBackup(backup, plan);
+            add(plan, BackupSteps.StartTimers::new, BackupHost::needsTimers);
+            testRestore(ready, backup, plan);
+            awaitRestore(plan);
         }
-        boolean ready =
-                setup.listing.isPresent() && !setup.awaitsRestore() && !setup.isOfAnotherDatabase();
+        warnOfAbortedBackup(plan);
+    }
+
+    private boolean canBackUp(ApplyPlan plan) {
         // With --skip, the restart that turns archiving on is postponed.
         if (setup.facts.isStandbyCluster()
                 || !setup.facts.skipped().isEmpty() && !setup.isInUse()) {
@@ -95,58 +120,89 @@ record BackupPlanner(BackupSetup setup) implements SectionPlanner {
                     setup.facts.isStandbyCluster()
                             ? "this is a standby cluster"
                             : "a member is skipped");
-            ready = false;
+            return false;
         }
-        if (setup.lacksStanza() && setup.memberWithData().isEmpty()) {
-            setup.wanted.stream()
-                    .filter(BackupHost::isMember)
-                    .findFirst()
-                    .ifPresent(
-                            host ->
-                                    plan.add(
-                                            new BackupSteps.CreateStanza(
-                                                    setup.repository(), host)));
+        return setup.listing.isPresent() && !setup.awaitsRestore() && !setup.isOfAnotherDatabase();
+    }
+
+    private boolean needsBackup() {
+        return setup.listing.orElseThrow().needsRepair()
+                || !setup.isInUse()
+                || setup.isFirstRun()
+                || hasFailed(Check.BACKUP);
+    }
+
+    private boolean hasFailed(Check check) {
+        return setup.dueCheck().equals(Optional.of(check));
+    }
+
+    /**
+     * In an outage of the repository, a failed check fails again, after all repairs of the cluster.
+     */
+    private void checkArchiving(boolean due, ApplyPlan plan) {
+        boolean stillFailing =
+                setup.listing.isEmpty()
+                        && setup.dueCheck().filter(it -> it != Check.INSTALLED).isPresent();
+        if (due || stillFailing) {
+            addRecorded(Check.ARCHIVING, new BackupSteps.CheckArchiving(setup.repository()), plan);
         }
-        boolean first =
-                ready
-                        && (setup.listing.get().needsRepair()
-                                || !setup.isInUse()
-                                || setup.isFirstRun());
-        if (first || ready && setup.isChanging()) {
-            plan.add(new BackupSteps.CheckArchiving(setup.repository()));
-        }
-        if (first) {
-            plan.add(
-                    new BackupSteps.TakeBackup(
-                            setup.repository(),
-                            setup.listing
-                                    .get()
-                                    .newest()
-                                    .filter(any -> !setup.isInUse() || setup.isFirstRun())));
-        }
-        add(plan, BackupSteps.StartTimers::new, BackupHost::needsTimers);
-        if (ready && setup.section.get().testDays() > 0) {
-            planTest(first, plan);
-        }
-        if (setup.awaitsRestore() && plan.has(Step.Start.class)) {
-            plan.add(new BackupSteps.AwaitDaemons());
-            plan.warn(
-                    "no member has data, and %s has backups of %s, so the members wait for a restore; if that cluster still runs, choose another repository or cluster name",
-                    setup.repository(), setup.cluster.name());
+    }
+
+    private void takeBackup(boolean due, ApplyPlan plan) {
+        if (due) {
+            Optional<RepositoryListing.Backup> outdated =
+                    setup.listing
+                            .orElseThrow()
+                            .newest()
+                            .filter(any -> !setup.isInUse() || setup.isFirstRun());
+            addRecorded(
+                    Check.BACKUP, new BackupSteps.TakeBackup(setup.repository(), outdated), plan);
         }
     }
 
     /**
-     * A failed test is repeated only with a new backup, because it would fail each later run too.
+     * A test that the timer has run does not fail this run, and is repeated only with a new backup.
      */
-    private void planTest(boolean newBackup, ApplyPlan plan) {
+    private void testRestore(boolean ready, boolean newBackup, ApplyPlan plan) {
+        if (!ready || setup.section.orElseThrow().testDays() == 0) {
+            return;
+        }
         RestoreTestResult tests = RestoreTestResult.in(setup.dynamic());
-        if (newBackup || tests.lastSuccess().isEmpty()) {
-            plan.add(new BackupSteps.TestRestore());
+        if (newBackup || tests.lastSuccess().isEmpty() || hasFailed(Check.RESTORE)) {
+            addRecorded(Check.RESTORE, new BackupSteps.TestRestore(), plan);
         } else if (tests.error().isPresent()) {
             plan.warn(
                     "the last restore test has failed; see \"matriarchctl explain\", and run \"matriarchctl restore --test\" after the repair");
         }
+    }
+
+    private void awaitRestore(ApplyPlan plan) {
+        if (setup.awaitsRestore() && plan.has(Step.Start.class)) {
+            plan.add(new BackupSteps.AwaitDaemons());
+            plan.warn(
+                    "no member has data, and %s has backups of %s, so the members wait for a restore; if another cluster still writes there, do not go on, and see \"A copy for staging\" in the manual",
+                    setup.repository(), setup.cluster.name());
+        }
+    }
+
+    private void warnOfAbortedBackup(ApplyPlan plan) {
+        if (setup.isBackupRunning()
+                && plan.has(
+                        Step.RestartPostgres.class,
+                        MembershipSteps.SwitchOver.class,
+                        MembershipSteps.Retire.class,
+                        BackupSteps.Remove.class)) {
+            plan.warn(
+                    "a backup is running, and this plan can abort it; wait until \"matriarchctl list-backups\" shows that it has ended, or let the timer start another one");
+        }
+    }
+
+    /** An earlier check must not make the hosts forget a later one that has failed. */
+    private void addRecorded(Check check, Step step, ApplyPlan plan) {
+        List<BackupHost> reachable =
+                setup.wanted.stream().filter(it -> !it.has(BackupHost.Fact.UNREACHABLE)).toList();
+        boolean superseded = setup.dueCheck().filter(it -> it.compareTo(check) > 0).isPresent();
+        plan.add(new BackupSteps.Recorded(check, superseded ? List.of() : reachable, step));
     }
 
     private void add(
@@ -168,12 +224,20 @@ record BackupPlanner(BackupSetup setup) implements SectionPlanner {
                     "  matriarchctl -c %s restore %s --to-end --promote"
                             .formatted(ctlConfig(), setup.cluster.name()));
         }
-        return setup.section.stream()
-                .map(
-                        it ->
-                                "Backups go to %s every day at %02d:00, and are kept for %d days."
-                                        .formatted(it.repository(), it.hour(), it.keepDays()))
-                .toList();
+        return setup.section.stream().map(this::schedule).toList();
+    }
+
+    private String schedule(BackupSection section) {
+        if (setup.facts.isStandbyCluster()) {
+            return "No backups go to %s until this standby cluster is promoted."
+                    .formatted(section.repository());
+        }
+        if (setup.listing.isEmpty() || setup.isOfAnotherDatabase()) {
+            return "No backups or WAL go to %s now; see the warning above."
+                    .formatted(section.repository());
+        }
+        return "Backups go to %s every day at %02d:00, and are kept for %d days."
+                .formatted(section.repository(), section.hour(), section.keepDays());
     }
 
     private String ctlConfig() {

@@ -6,6 +6,7 @@ import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Repository;
 import io.matriarch.engine.model.ClusterView;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,12 +30,7 @@ final class BackupSetup {
         this.wanted = hosts.stream().filter(host -> host.wanted().isPresent()).toList();
         this.hosts = hosts.stream().filter(host -> !isFormerName(host)).toList();
         this.now = now;
-        this.listing =
-                wanted.stream()
-                        .filter(BackupHost::accessesStorage)
-                        .map(BackupHost::listing)
-                        .filter(it -> it.error().isEmpty())
-                        .findFirst();
+        this.listing = reader().map(BackupHost::listing);
     }
 
     /** Whether this is an earlier name or address of a host that keeps its files. */
@@ -108,6 +104,53 @@ final class BackupSetup {
                                                                         .orElseThrow()
                                                                         .host()
                                                                         .config()));
+    }
+
+    /**
+     * The furthest check that a run has begun or made necessary, has not passed, and is still
+     * wanted.
+     */
+    Optional<BackupSteps.Check> dueCheck() {
+        return wanted.stream()
+                .flatMap(host -> BackupSteps.Check.parse(host.get(Fact.CHECK_DUE)).stream())
+                .map(
+                        check ->
+                                check == BackupSteps.Check.RESTORE
+                                                && section.orElseThrow().testDays() == 0
+                                        ? BackupSteps.Check.INSTALLED
+                                        : check)
+                .max(Comparator.naturalOrder());
+    }
+
+    boolean isBackupRunning() {
+        return hosts.stream().anyMatch(host -> host.has(Fact.BACKUP_RUNNING));
+    }
+
+    /** A host that can read the repository, and so can also expire backups. */
+    Optional<BackupHost> reader() {
+        return wanted.stream()
+                .filter(it -> it.accessesStorage() && it.listing().error().isEmpty())
+                .findFirst();
+    }
+
+    boolean changesRetention() {
+        return reader().filter(it -> it.changedOptions().containsKey("repo1-retention-full"))
+                .isPresent();
+    }
+
+    /** The labels of the backups that {@code keep_days} does not keep. */
+    List<String> expiring() {
+        return listing.map(it -> it.expiring(now, section.orElseThrow().keepDays()))
+                .orElse(List.of());
+    }
+
+    /** A full repository accepts no WAL, and so no backup that would expire the old ones. */
+    boolean expiresNow() {
+        return changesRetention()
+                && isInUse()
+                && reader().orElseThrow().files().exist()
+                && !isBackupRunning()
+                && !expiring().isEmpty();
     }
 
     boolean lacksStanza() {

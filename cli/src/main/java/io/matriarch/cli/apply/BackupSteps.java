@@ -1,6 +1,7 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
@@ -10,8 +11,12 @@ import io.matriarch.cli.restore.RestoreTestRunner;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -21,9 +26,43 @@ import java.util.stream.Stream;
 /** The steps of the section {@code backup}. */
 final class BackupSteps {
     /** No limit suits every database. This one only ends a forgotten command. */
-    private static final Duration BACKUP_TIMEOUT = Duration.ofDays(7);
+    static final Duration BACKUP_TIMEOUT = Duration.ofDays(7);
 
     private BackupSteps() {}
+
+    /**
+     * How far the checks of newly installed files have come. The hosts record it until they have
+     * passed, so that a repeated run does not succeed without them.
+     */
+    enum Check {
+        INSTALLED,
+        ARCHIVING,
+        BACKUP,
+        RESTORE;
+
+        static Optional<Check> parse(String text) {
+            return Stream.of(values()).filter(it -> it.word().equals(text)).findFirst();
+        }
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Runs a check or the first backup, and records on these hosts that it has not passed yet. */
+    record Recorded(Check check, List<BackupHost> hosts, Step step) implements Step {
+        @Override
+        public String title() {
+            return step.title();
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            call(runner, hosts, "mark", check.word());
+            step.run(runner);
+            call(runner, hosts, "mark");
+        }
+    }
 
     private static String names(List<BackupHost> hosts) {
         return hosts.stream().map(BackupHost::name).collect(Collectors.joining(", "));
@@ -37,23 +76,54 @@ final class BackupSteps {
                 it -> BackupHost.call(runner.ssh(), cluster, it.address(), function, arguments));
     }
 
-    /** Calls a function on the host that takes backups: the repository host or the primary. */
+    /** The host that takes backups: the repository host or the primary. */
+    static String backupHost(ClusterSpec cluster, Repository repository, ClusterView view) {
+        return repository
+                .host()
+                .or(
+                        () ->
+                                view.leader()
+                                        .flatMap(
+                                                leader ->
+                                                        cluster.members().stream()
+                                                                .filter(
+                                                                        it ->
+                                                                                it.name()
+                                                                                        .equals(
+                                                                                                leader))
+                                                                .findFirst())
+                                        .map(ClusterNode::host))
+                .orElseThrow(() -> new StepFailure("the cluster has no leader"));
+    }
+
     private static Map<String, String> callBackupHost(
-            StepRunner runner, Repository repository, String function) throws InterruptedException {
+            StepRunner runner, Repository repository, String function, String... arguments)
+            throws InterruptedException {
         ClusterSpec cluster = runner.facts().files().cluster();
-        ClusterView view = runner.view();
-        Optional<String> leader =
-                cluster.members().stream()
-                        .filter(it -> view.isLeader(it.name()))
-                        .map(ClusterNode::host)
-                        .findFirst();
-        String address =
-                repository
-                        .host()
-                        .or(() -> leader)
-                        .orElseThrow(() -> new StepFailure("the cluster has no leader"));
         return BackupHost.call(
-                runner.ssh().withTimeout(BACKUP_TIMEOUT), cluster, address, function);
+                runner.ssh().withTimeout(BACKUP_TIMEOUT),
+                cluster,
+                backupHost(cluster, repository, runner.view()),
+                function,
+                arguments);
+    }
+
+    record Expire(BackupHost host, List<String> labels) implements Step {
+        @Override
+        public String title() {
+            return "delete the backups that keep_days no longer keeps, with their WAL: "
+                    + String.join(", ", labels);
+        }
+
+        @Override
+        public void run(StepRunner runner) {
+            BackupHost.call(
+                    runner.ssh().withTimeout(BACKUP_TIMEOUT),
+                    runner.facts().files().cluster(),
+                    host.address(),
+                    "expire",
+                    host.wanted().orElseThrow().config());
+        }
     }
 
     record CheckSharing(Repository repository, List<BackupHost> members) implements Step {
@@ -195,22 +265,14 @@ final class BackupSteps {
             runner.await(TakeBackup::reasonToWait);
             RepositoryListing listing = take(runner, "take");
             if (outdated.isPresent() && outdated.equals(listing.newest())) {
-                listing = take(runner, "take_now");
+                listing = take(runner, "take_now", "diff");
             }
-            String reason = listing.error().orElse("the primary may have changed");
-            runner.report(
-                    "the newest backup is "
-                            + listing.newest()
-                                    .orElseThrow(
-                                            () -> new StepFailure("found no backup: " + reason))
-                                    .label());
+            runner.report(listing.describeNewest());
         }
 
-        private RepositoryListing take(StepRunner runner, String function)
+        private RepositoryListing take(StepRunner runner, String function, String... arguments)
                 throws InterruptedException {
-            return new BackupHost(
-                            "", "", Optional.empty(), callBackupHost(runner, repository, function))
-                    .listing();
+            return RepositoryListing.of(callBackupHost(runner, repository, function, arguments));
         }
     }
 
@@ -234,10 +296,25 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
-            if (new RestoreTestRunner(runner.surroundings(), runner.client().session).run()
-                    != Verdict.DONE) {
+            ByteArrayOutputStream output = new ByteArrayOutputStream();
+            Surroundings quiet =
+                    runner.surroundings()
+                            .printingTo(new PrintStream(output, true, StandardCharsets.UTF_8));
+            boolean passed = false;
+            try {
+                passed =
+                        new RestoreTestRunner(quiet, runner.client().session).run() == Verdict.DONE;
+            } finally {
+                boolean all = !passed;
+                output.toString(StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> all || line.contains("Warning"))
+                        .forEach(runner::report);
+            }
+            if (!passed) {
                 throw new StepFailure("the restore test has not passed");
             }
+            runner.report("The restore test has passed.");
         }
     }
 

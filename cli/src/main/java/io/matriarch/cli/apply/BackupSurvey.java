@@ -1,6 +1,5 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.BackupHost.Fact;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterNode;
@@ -28,7 +27,7 @@ record BackupSurvey(Ssh ssh, Facts facts) {
         List<BackupHost> hosts = new ArrayList<>(AtOnce.ask(addresses, survey::inspect));
         List<String> formerRepositories =
                 hosts.stream()
-                        .map(host -> host.get(Fact.REPOSITORY_HOST))
+                        .map(host -> host.installedOption("repo1-host"))
                         .filter(address -> !address.isEmpty() && !addresses.contains(address))
                         .distinct()
                         .map(ClusterNode::checkedHost)
@@ -47,6 +46,8 @@ record BackupSurvey(Ssh ssh, Facts facts) {
     /** The host with the files that it should have. */
     BackupHost host(String address, Map<String, String> values) {
         Optional<ClusterNode> member = member(address).map(Node::spec);
+        int cpus = Integer.parseInt(values.getOrDefault("cpus", "1"));
+        boolean ipv6 = !values.getOrDefault("ipv6", "").isEmpty();
         return new BackupHost(
                 member.map(ClusterNode::name).orElse(address),
                 address,
@@ -57,7 +58,10 @@ record BackupSurvey(Ssh ssh, Facts facts) {
                                 any ->
                                         member.isPresent()
                                                 || repositoryHost().equals(Optional.of(address)))
-                        .map(section -> new BackupFiles(facts.files(), section, member)),
+                        .map(
+                                section ->
+                                        new BackupFiles(
+                                                facts.files(), section, member, cpus, ipv6)),
                 values);
     }
 
@@ -86,7 +90,7 @@ record BackupSurvey(Ssh ssh, Facts facts) {
         Optional<Node> member = member(address);
         return new String[] {
             repository.host().map(any -> Integer.toString(repository.port())).orElse(""),
-            wanted.accessesStorage() ? wanted.config() : "",
+            wanted.config(),
             repository.directory().filter(any -> wanted.accessesStorage()).orElse(""),
             member.map(node -> node.wanted().get("postgresql.bin_dir")).orElse(""),
             member.map(node -> node.wanted().get("postgresql.data_dir")).orElse(""),

@@ -10,7 +10,8 @@ import java.util.Set;
 
 /**
  * Plans the section {@code databases}. It creates what is missing. It changes a password only with
- * {@code --new-password}, and only that of a role that it has created. Pure.
+ * {@code --new-password} or {@code --reset-password}, and only that of a role that it has created.
+ * Pure.
  *
  * @param unreadable why the catalog is not known
  */
@@ -22,7 +23,7 @@ record DatabasePlanner(
                 facts.files()
                         .cluster()
                         .section(Databases.class)
-                        .orElse(new Databases(List.of(), Set.of()));
+                        .orElse(new Databases(List.of(), Set.of(), Set.of()));
         DatabaseCatalog catalog = DatabaseCatalog.EMPTY;
         Optional<String> unreadable = Optional.empty();
         if (!wanted.entries().isEmpty() && facts.systemId().isPresent()) {
@@ -48,7 +49,7 @@ record DatabasePlanner(
 
     @Override
     public void check(ApplyPlan plan) {
-        if (!wanted.renewed().isEmpty()) {
+        if (!wanted.renewed().isEmpty() || !wanted.reset().isEmpty()) {
             unchangeable()
                     .ifPresent(reason -> plan.refuse("no password can change now: %s", reason));
         }
@@ -56,13 +57,14 @@ record DatabasePlanner(
                 .forEach(
                         (owner, role) -> {
                             String file = PasswordFile.name(owner);
-                            if (wanted.renewed().contains(owner)) {
-                                if (!role.createdByApply()) {
-                                    plan.refuse(
-                                            "apply has not created the role \"%s\", so it does not change its password; use ALTER ROLE, and put the password into %s",
-                                            owner, file);
-                                }
+                            boolean renewed = wanted.renewed().contains(owner);
+                            if (!role.createdByApply()
+                                    && (renewed || wanted.reset().contains(owner))) {
+                                plan.refuse(
+                                        "apply has not created the role \"%s\", so it does not change its password; use ALTER ROLE, and put the password into %s",
+                                        owner, file);
                             } else if (role.createdByApply()
+                                    && !renewed
                                     && !facts.files().current().containsKey(file)) {
                                 plan.refuse(
                                         "%s is missing, and applications use its password; put the file back, or replace the password with --new-password",
@@ -89,12 +91,14 @@ record DatabasePlanner(
                 plan.warn(
                         "new sessions of \"%s\" need the new password; give %s to your applications",
                         owner, PasswordFile.name(owner));
+            } else if (!role.current() && wanted.reset().contains(owner)) {
+                plan.add(new DatabaseStep.SetPassword(owner));
             } else if (!role.current()) {
                 plan.warn(
                         "the role \"%s\" keeps its password, which is not that in %s; correct that file%s",
                         owner,
                         PasswordFile.name(owner),
-                        role.createdByApply() ? ", or use --new-password" : "");
+                        role.createdByApply() ? ", or use --reset-password or --new-password" : "");
             }
         }
         for (Database database : wanted.entries()) {

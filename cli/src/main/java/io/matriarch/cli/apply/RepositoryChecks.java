@@ -6,6 +6,7 @@ import io.matriarch.engine.config.dynamic.ConfigText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Checks the repository, and the backup files on the hosts, before anything is changed. Pure. */
@@ -23,6 +24,7 @@ record RepositoryChecks(BackupSetup setup, ApplyPlan plan) {
                     .forEach(host -> checks.checkSettings(setup.node(host).orElseThrow(), host));
             checkAccess();
             checkStanza();
+            checkRebuild();
             warnOfExpiry(setup.section.get().keepDays());
         } else if (setup.hosts.stream().anyMatch(BackupHost::isFormer)
                 && ConfigText.flat(setup.dynamic())
@@ -39,14 +41,40 @@ record RepositoryChecks(BackupSetup setup, ApplyPlan plan) {
                             .formatted(file, host));
         }
         if (host.files().exist() && host.wanted().isPresent()) {
-            for (String file : host.files().changes()) {
-                String verb = host.files().wanted().containsKey(file) ? "new " : "remove ";
-                plan.changes
-                        .computeIfAbsent(
-                                verb + Path.of(file).getFileName(), any -> new ArrayList<>())
-                        .add(host.name());
+            for (String change : changes(host)) {
+                plan.changes.computeIfAbsent(change, any -> new ArrayList<>()).add(host.name());
             }
         }
+    }
+
+    private static List<String> changes(BackupHost host) {
+        List<String> changes = new ArrayList<>();
+        for (String file : host.files().changes()) {
+            String name = Path.of(file).getFileName().toString();
+            String options =
+                    name.equals(BackupSection.CONFIG) ? describe(host.changedOptions()) : "";
+            changes.add(
+                    (host.files().wanted().containsKey(file) ? "new " : "remove ")
+                            + name
+                            + options);
+        }
+        return changes;
+    }
+
+    /** Shows only numbers and switches, because another value can be a secret. */
+    private static String describe(Map<String, String> options) {
+        return options.entrySet().stream()
+                .filter(it -> !it.getKey().matches("pg\\d.*"))
+                .map(
+                        it ->
+                                it.getValue().matches("\\d{1,5}|[yn]")
+                                                && !it.getKey()
+                                                        .matches(".*(key|pass|secret|token).*")
+                                        ? it.toString()
+                                        : it.getKey())
+                .reduce((first, next) -> first + ", " + next)
+                .map(" (%s)"::formatted)
+                .orElse("");
     }
 
     private void warnOfLeftovers(BackupHost host) {
@@ -90,8 +118,10 @@ record RepositoryChecks(BackupSetup setup, ApplyPlan plan) {
     /** For an unreachable repository host, the members' files show whether its settings change. */
     private boolean keepsSettings(BackupHost host) {
         return host.has(Fact.UNREACHABLE)
-                ? setup.wanted.stream().noneMatch(BackupHost::changesProtocol)
-                : host.keepsConfig();
+                ? setup.wanted.stream()
+                        .filter(it -> it.files().exist())
+                        .allMatch(BackupHost::keepsAccess)
+                : host.keepsAccess();
     }
 
     private void checkStanza() {
@@ -118,15 +148,32 @@ record RepositoryChecks(BackupSetup setup, ApplyPlan plan) {
         }
     }
 
+    /** The repository host would stop the backups of a cluster that still runs. */
+    private void checkRebuild() {
+        setup.wanted.stream()
+                .filter(host -> host.has(Fact.FORMER_MEMBERS) && setup.awaitsRestore())
+                .forEach(
+                        host ->
+                                plan.edits.add(
+                                        "%s backs up %s, where PostgreSQL still runs; for a copy of that cluster, see \"A copy for staging\" in the manual, and to replace it, stop it or use --overwrite"
+                                                .formatted(
+                                                        host,
+                                                        host.get(Fact.FORMER_MEMBERS)
+                                                                .replace("\n", ", "))));
+    }
+
     private void warnOfExpiry(int keepDays) {
-        List<String> expiring =
-                setup.listing.map(it -> it.expiring(setup.now, keepDays)).orElse(List.of());
-        if (!expiring.isEmpty()
-                && setup.wanted.stream()
-                        .anyMatch(it -> it.accessesStorage() && !it.keepsConfig())) {
+        if (setup.listing.isEmpty() || !setup.changesRetention() || setup.expiresNow()) {
+            return;
+        }
+        if (!setup.expiring().isEmpty()) {
             plan.warn(
                     "with keep_days: %d, the next backup deletes these backups and their WAL: %s",
-                    keepDays, String.join(", ", expiring));
+                    keepDays, String.join(", ", setup.expiring()));
+        } else if (setup.isInUse()) {
+            plan.warn(
+                    "with keep_days: %d, no backup expires yet; one expires when a later full backup is that old",
+                    keepDays);
         }
     }
 }

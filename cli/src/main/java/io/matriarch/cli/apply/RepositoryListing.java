@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.restore.PgBackRestInfo;
 import java.time.Duration;
@@ -7,8 +8,8 @@ import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * What a pgBackRest repository has for one stanza, and what follows from that. Pure.
@@ -16,15 +17,36 @@ import java.util.Set;
  * @param error why the repository could not be read; nothing else is known then
  * @param systemId of the database that the stanza is for; empty if there is no stanza
  * @param backups the oldest first
+ * @param running a backup is being taken
  */
-record RepositoryListing(Optional<String> error, Optional<String> systemId, List<Backup> backups) {
+record RepositoryListing(
+        Optional<String> error, Optional<String> systemId, List<Backup> backups, boolean running) {
     /**
      * @param usable it is of the present database, and neither it nor its full backup was deleted
+     * @param damaged pgBackRest has found invalid page checksums
+     * @param bytes the size of the database
      */
-    record Backup(String label, boolean full, Instant end, boolean deleted, boolean usable) {}
+    record Backup(
+            String label,
+            boolean full,
+            Instant end,
+            boolean deleted,
+            boolean usable,
+            boolean damaged,
+            long bytes) {}
 
     static RepositoryListing unreadable(String reason) {
-        return new RepositoryListing(Optional.of(reason), Optional.empty(), List.of());
+        return new RepositoryListing(Optional.of(reason), Optional.empty(), List.of(), false);
+    }
+
+    /** From the facts of {@code list_repository} in {@code backup.sh}. */
+    static RepositoryListing of(Map<String, String> facts) {
+        return facts.getOrDefault("info", "").isEmpty()
+                ? unreadable(
+                        PgBackRestInfo.cause(
+                                facts.getOrDefault("unreachable", "")
+                                        + facts.getOrDefault("unreadable", "")))
+                : parse(facts.get("info"), facts.getOrDefault("directories", ""));
     }
 
     /**
@@ -49,7 +71,8 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
                 stanza.children("backup").stream()
                         .filter(it -> isInFirstRepository(it.child("database")))
                         .map(it -> backup(it, id, present))
-                        .toList());
+                        .toList(),
+                stanza.child("status").child("lock").child("backup").truthy("held"));
     }
 
     private static boolean isInFirstRepository(Fields database) {
@@ -64,11 +87,33 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
                 Instant.ofEpochSecond(backup.child("timestamp").number("stop").orElseThrow()),
                 !present.contains(label),
                 backup.child("database").integer("id") == database
-                        && PgBackRestInfo.isComplete(backup, present));
+                        && PgBackRestInfo.isComplete(backup, present),
+                backup.truthy("error"),
+                backup.child("info").number("size").orElse(0L));
     }
 
     Optional<Backup> newest() {
         return backups.stream().filter(Backup::usable).reduce((older, newer) -> newer);
+    }
+
+    /**
+     * For the operator, after a backup.
+     *
+     * @throws StepFailure if there is no usable backup
+     */
+    String describeNewest() {
+        Backup backup =
+                newest().orElseThrow(
+                                () ->
+                                        new StepFailure(
+                                                "found no backup: "
+                                                        + error.orElse(
+                                                                "the primary may have changed")));
+        return "The newest backup is "
+                + backup.label()
+                + (backup.damaged
+                        ? ". Warning: it has damaged pages; see \"matriarchctl explain\"."
+                        : ".");
     }
 
     /**
@@ -82,9 +127,9 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
      * The type of the backup that is due. There is one each day, and a full one each week.
      *
      * @param hour of the daily backup
-     * @param outdated labels of backups that need a full one after them, if they are the newest
+     * @param outdated by label, the type of backup that is due while that backup is the newest
      */
-    Optional<String> due(ZonedDateTime now, int hour, Set<String> outdated) {
+    Optional<String> due(ZonedDateTime now, int hour, Map<String, String> outdated) {
         ZonedDateTime today = now.toLocalDate().atTime(hour, 0).atZone(now.getZone());
         ZonedDateTime planned = today.isAfter(now) ? today.minusDays(1) : today;
         // A wrong clock must not stop the backups until its time has come.
@@ -94,9 +139,11 @@ record RepositoryListing(Optional<String> error, Optional<String> systemId, List
                         .filter(it -> it.usable() && it.end().isBefore(limit))
                         .filter(it -> !it.end().isBefore(planned.minusDays(6).toInstant()))
                         .toList();
-        if (recent.stream().noneMatch(Backup::full)
-                || outdated.contains(newest().orElseThrow().label())) {
+        if (recent.stream().noneMatch(Backup::full)) {
             return Optional.of("full");
+        }
+        if (outdated.containsKey(newest().orElseThrow().label())) {
+            return Optional.of(outdated.get(newest().orElseThrow().label()));
         }
         boolean done = recent.stream().anyMatch(it -> !it.end().isBefore(planned.toInstant()));
         return done && !needsRepair() ? Optional.empty() : Optional.of("diff");

@@ -1,6 +1,8 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.SshOptions;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.codec.FileErrors;
 import java.io.IOException;
@@ -59,6 +61,13 @@ final class SshConnections implements AutoCloseable {
     private final Path sockets;
     private final Map<String, List<String>> sharing = new ConcurrentHashMap<>();
     private final Set<String> reached = ConcurrentHashMap.newKeySet();
+
+    /** With these options, followed by those of the section {@code ssh}. */
+    static SshConnections of(ClusterSpec cluster, List<String> options, Surroundings.Nap nap) {
+        Stream<String> ofFile =
+                cluster.section(SshOptions.class).stream().flatMap(it -> it.arguments().stream());
+        return new SshConnections(Stream.concat(options.stream(), ofFile).toList(), nap);
+    }
 
     SshConnections(List<String> options, Surroundings.Nap nap) {
         this.options = Stream.concat(options.stream(), DEFAULTS.stream()).toList();

@@ -199,7 +199,7 @@ record StepRunner(
     void dropOldCa() throws InterruptedException {
         awaitReload(facts.nodes());
         // The new passwords of this run are in their files already.
-        ClusterSpec cluster = Databases.renewing(facts.files().cluster(), Set.of());
+        ClusterSpec cluster = Databases.renewing(facts.files().cluster(), Set.of(), Set.of());
         ClusterFiles files = directory.render(cluster, Renewal.DROP_OLD_CA);
         AtOnce.ask(facts.nodes(), node -> upload(node, files, "reload", ""));
         awaitReload(facts.nodes());

@@ -46,6 +46,17 @@ public record Surroundings(
                 duration -> {});
     }
 
+    /** The same without input, and with all output in this stream. */
+    public Surroundings printingTo(PrintStream stream) {
+        return new Surroundings(
+                name,
+                new Console(InputStream.nullInputStream(), stream, stream, false),
+                environment,
+                clock,
+                sessions,
+                nap);
+    }
+
     /** Under the own name the exit code tells a refusal; under the peer's it never did. */
     public boolean isStrictByName() {
         return name.equals(OWN_NAME);

@@ -28,11 +28,7 @@ final class ApplyCommand extends CtlCommand {
     @Option(names = "--dry-run", description = "Show the plan, but change nothing.")
     private boolean dryRun;
 
-    @Option(
-            names = {"-o", "--ssh-option"},
-            paramLabel = "NAME=VALUE",
-            description = "An option for ssh, such as User=admin. Can be repeated.")
-    private List<String> ssh = new ArrayList<>();
+    @Mixin private SshOption ssh;
 
     @Option(
             names = "--timeout",
@@ -59,6 +55,13 @@ final class ApplyCommand extends CtlCommand {
             description = "Generate a new password for the owner of a database. Can be repeated.")
     private List<String> renewed = new ArrayList<>();
 
+    @Option(
+            names = "--reset-password",
+            paramLabel = "OWNER",
+            description =
+                    "Give the owner of a database the password in its file again, as after a restore. Can be repeated.")
+    private List<String> reset = new ArrayList<>();
+
     @Override
     Verdict act() throws InterruptedException {
         if (timeout < 1) {
@@ -72,7 +75,7 @@ final class ApplyCommand extends CtlCommand {
                         arguments.overwrite,
                         allowOutdated,
                         Set.copyOf(skipped),
-                        ssh,
+                        ssh.values(),
                         Duration.ofSeconds(timeout));
         List<String> warnings = new ArrayList<>();
         ClusterSpec cluster =
@@ -85,7 +88,7 @@ final class ApplyCommand extends CtlCommand {
         return new Apply(
                         surroundings(),
                         directory,
-                        Databases.renewing(cluster, Set.copyOf(renewed)),
+                        Databases.renewing(cluster, Set.copyOf(renewed), Set.copyOf(reset)),
                         warnings,
                         options)
                 .run(arguments.renewal(false));

@@ -201,7 +201,9 @@ final class GenerateClusterCommand extends CtlCommand {
         if (!databases.isEmpty()) {
             sections.add(
                     new Databases(
-                            databases.stream().map(Databases.Database::parse).toList(), Set.of()));
+                            databases.stream().map(Databases.Database::parse).toList(),
+                            Set.of(),
+                            Set.of()));
         }
         backup.section().ifPresent(sections::add);
         virtualIp.section().ifPresent(sections::add);

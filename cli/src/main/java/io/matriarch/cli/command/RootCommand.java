@@ -32,6 +32,7 @@ public final class RootCommand implements Callable<Integer> {
     private static final List<Class<? extends CtlCommand>> COMMANDS =
             List.of(
                     ApplyCommand.class,
+                    BackupCommand.class,
                     BackupIfDueCommand.class,
                     CheckCommand.class,
                     DemoteClusterCommand.class,
@@ -43,6 +44,7 @@ public final class RootCommand implements Callable<Integer> {
                     GenerateCommand.class,
                     HistoryCommand.class,
                     ListCommand.class,
+                    ListBackupsCommand.class,
                     PauseCommand.class,
                     PromoteClusterCommand.class,
                     QueryCommand.class,

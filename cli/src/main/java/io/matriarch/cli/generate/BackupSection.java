@@ -135,10 +135,16 @@ public record BackupSection(
         return Map.of(
                 "restore",
                 Map.of(
-                        "tool", "pgbackrest",
-                        "command", command(cluster),
-                        "backup_max_age", MAX_AGE.toSeconds(),
-                        "test_interval", Duration.ofDays(testDays).toSeconds()),
+                        "tool",
+                        "pgbackrest",
+                        "command",
+                        command(cluster),
+                        "backup_max_age",
+                        MAX_AGE.toSeconds(),
+                        "backup_retention",
+                        Duration.ofDays(keepDays).toSeconds(),
+                        "test_interval",
+                        Duration.ofDays(testDays).toSeconds()),
                 "postgresql",
                 Map.of(
                         "archive_stall_timeout",

@@ -18,8 +18,10 @@ import java.util.Set;
  * The section {@code databases}. Each owner's password is in a file of the cluster's directory.
  *
  * @param renewed the owners who get a new password in this run
+ * @param reset the owners who get the password of their file in this run
  */
-public record Databases(List<Database> entries, Set<String> renewed) implements Section {
+public record Databases(List<Database> entries, Set<String> renewed, Set<String> reset)
+        implements Section {
     /** A database, and the role that owns it. */
     public record Database(String name, String owner) {
         /** PostgreSQL would cut a longer name. */
@@ -52,7 +54,8 @@ public record Databases(List<Database> entries, Set<String> renewed) implements 
 
     static Databases read(SpecMapping file) {
         List<?> items = file.required("databases", List.class);
-        return new Databases(items.stream().map(item -> entry(file, item)).toList(), Set.of());
+        return new Databases(
+                items.stream().map(item -> entry(file, item)).toList(), Set.of(), Set.of());
     }
 
     private static Database entry(SpecMapping file, Object item) {
@@ -70,13 +73,15 @@ public record Databases(List<Database> entries, Set<String> renewed) implements 
         return new Database(name, fields.optional("owner", String.class).orElse(name));
     }
 
-    /** The cluster with new passwords for these owners. */
-    public static ClusterSpec renewing(ClusterSpec cluster, Set<String> owners) {
+    /** The cluster in which the passwords of these owners are set. */
+    public static ClusterSpec renewing(
+            ClusterSpec cluster, Set<String> renewed, Set<String> reset) {
         List<String> known =
                 cluster.section(Databases.class).map(Databases::owners).orElse(List.of());
-        if (!known.containsAll(owners)) {
+        if (!known.containsAll(renewed) || !known.containsAll(reset)) {
             throw new CtlError(
-                    "--new-password needs the owner of a database in cluster.yml, which has "
+                    (known.containsAll(renewed) ? "--reset-password" : "--new-password")
+                            + " needs the owner of a database in cluster.yml, which has "
                             + (known.isEmpty() ? "none" : String.join(", ", known)));
         }
         return cluster.with(
@@ -84,7 +89,7 @@ public record Databases(List<Database> entries, Set<String> renewed) implements 
                         .map(
                                 it ->
                                         it instanceof Databases old
-                                                ? new Databases(old.entries, owners)
+                                                ? new Databases(old.entries, renewed, reset)
                                                 : it)
                         .toList());
     }

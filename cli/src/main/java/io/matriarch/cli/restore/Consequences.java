@@ -84,6 +84,8 @@ record Consequences(
     private void addEffects(Plan plan) {
         plan.note(
                 "Subscriptions will be disabled. Unlogged tables will be empty, and --rollback does not bring their rows back.");
+        plan.note(
+                "Your applications' roles get the passwords of that data. In a generated cluster, matriarchctl apply DIR --reset-password OWNER sets the present one again.");
         if (order.goal() == RestoreOrder.Goal.PROMOTE && options.target().isEmpty()) {
             try {
                 RestResponse response = ask(order.host(), "effects", Map.of());

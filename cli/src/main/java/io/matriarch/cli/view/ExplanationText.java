@@ -8,12 +8,22 @@ import io.matriarch.engine.model.ProblemCode;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The text of {@code matriarchctl explain}. */
 public record ExplanationText(ExplanationDocument document, Clock clock) {
     private static final String INDENT = "    ";
+
+    /** The problems that limit what can be restored. */
+    private static final Map<ProblemCode, String> RESTORE_DOUBTS =
+            Map.of(
+                    ProblemCode.ARCHIVER_FAILING, "the archive lacks the latest WAL",
+                    ProblemCode.ARCHIVE_LAGGING, "the archive lacks the latest WAL",
+                    ProblemCode.ARCHIVE_GAP, "the archive may have a gap",
+                    ProblemCode.BACKUP_DAMAGED, "the newest backup has damaged pages",
+                    ProblemCode.RESTORE_TEST_FAILED, "the last restore test has failed");
 
     /**
      * @param member the only candidate to show
@@ -89,10 +99,22 @@ public record ExplanationText(ExplanationDocument document, Clock clock) {
                                             .orElse("the backup tool cannot list its backups")
                                     + ".";
                 };
-        if (backups.restorableFrom().isPresent()
-                && document.problems().orElse(List.of()).stream()
-                        .anyMatch(it -> it.code().equals(ProblemCode.RESTORE_TEST_FAILED.key()))) {
-            return window + " But the last restore test has failed, so do not rely on this.";
+        if (backups.tablespaceGap().orElse(false)) {
+            window +=
+                    " Only a rebuild can restore to a time between a CREATE TABLESPACE and the next backup.";
+        }
+        List<String> doubts =
+                document.problems().orElse(List.of()).stream()
+                        .flatMap(
+                                problem ->
+                                        RESTORE_DOUBTS.entrySet().stream()
+                                                .filter(it -> problem.is(it.getKey())))
+                        .map(Map.Entry::getValue)
+                        .distinct()
+                        .toList();
+        if (backups.restorableFrom().isPresent() && !doubts.isEmpty()) {
+            return window
+                    + " But %s, so do not rely on this.".formatted(String.join(", and ", doubts));
         }
         return window
                 + backups.testedAt()

@@ -26,6 +26,10 @@ tool() {
     as_postgres pgbackrest --config="$tool_config" --stanza="$stanza" --log-level-console=off --log-level-stderr=warn "$@"
 }
 
+is_backup_running() {
+    grep -qsaP "pgbackrest\0--config=\Q$tool_config\E\0(.*\0)?backup\0" /proc/[0-9]*/cmdline
+}
+
 is_on() {
     systemctl --quiet is-active "$1" && systemctl --quiet is-enabled "$1"
 }
@@ -38,8 +42,10 @@ backup_facts() {
     set_facts
     [ ! -e "$directory" ] || stat -c "%d %i $(cat /proc/sys/kernel/random/boot_id)" "$directory" | fact directory_id
     [ ! -e "$tool_config" ] || sed -n 's/^# Repository: //p' "$tool_config" | fact repository
-    [ ! -e "$tool_config" ] || sed -n 's/^repo1-host=//p' "$tool_config" | fact repository_host
+    [ ! -e "$tool_config" ] || fact config <"$tool_config"
+    [ ! -e "$directory/.check-due" ] || fact check_due <"$directory/.check-due"
     [ ! -e "$directory/cluster-ca.crt" ] || fact cluster_ca <"$directory/cluster-ca.crt"
+    ! is_backup_running || echo yes | fact backup_running
     [ $# -gt 0 ] || return 0
     for package in matriarch pgbackrest; do
         if ! command -v $package >/dev/null; then
@@ -52,17 +58,42 @@ backup_facts() {
         return
     fi
     pgbackrest version | fact version
+    nproc | fact cpus
+    # The fourth column is the scope.
+    ! grep -qsE '^[^ ]+ [^ ]+ [^ ]+ 00 ' /proc/net/if_inet6 || echo yes | fact ipv6
     grep -rlsE '^[^#]*pgbackrest ' /etc/crontab /etc/cron.d /var/spool/cron | fact cron
     for timer in $(set_files | grep '\.timer$'); do
         ! is_on "${timer##*/}" || echo "$timer" | fact timers
     done
     [ -z "$1" ] || server_facts "$1"
     [ -z "$5" ] || archive_facts "${4:+$4/}postgres" "$5" "${6:-$5}"
+    [ ! -e "$tool_config" ] || former_members "$2"
+    use_without_installing "$2"
+    try_options || return 0
     [ -z "$3" ] || directory_facts "$3" "$5" || return 0
-    if [ -n "$2" ]; then
-        use_without_installing "$2"
-        list_repository
-    fi
+    grep -q '^repo1-host=' "$tool_config" || list_repository
+}
+
+# former_members NEW_CONFIG: the members that only the installed file has, if their PostgreSQL still accepts connections
+# shellcheck disable=SC2016 # the inner shell expands them
+former_members() {
+    sed -n 's/^\(pg[0-9]*\)-host=/\1 /p' "$tool_config" | while read -r key host; do
+        if ! printf %s "$1" | grep -qx "pg[0-9]*-host=$host" &&
+            timeout 2 bash -c ': <"/dev/tcp/$0/$1"' "$host" "$(sed -n "s/^$key-port=//p" "$tool_config")" 2>/dev/null; then
+            echo "$host" | fact former_members
+        fi
+    done
+}
+
+# Each command fails directly after it has checked its options: it lacks a parameter, or cannot create its lock.
+try_options() {
+    for command in archive-push archive-get backup; do
+        tool --lock-path=/proc/none "$command" 2>&1 || true
+    done | sed -n 's/.*WARN: configuration file contains \(.*option.*\)/pgBackRest reports an \1/p
+        s/.*ERROR: \[03[12]]: \(.*[^ ]\) */pgBackRest rejects an option: \1/p' | sort -u >"$work/rejected"
+    [ -s "$work/rejected" ] || return 0
+    fact error <"$work/rejected"
+    return 1
 }
 
 # use_without_installing CONFIG: also lets postgres read the other files in $work
@@ -110,11 +141,11 @@ directory_facts() {
 }
 
 list_repository() {
+    limit=30
     if tool --io-timeout=10 info --output=json >"$work/info" 2>"$work/errors" &&
         { grep -q '"code":99' "$work/info" || tool --io-timeout=10 repo-ls "backup/$stanza" >"$work/directories" 2>"$work/errors"; }; then
         fact info <"$work/info"
         [ ! -e "$work/directories" ] || fact directories <"$work/directories"
-        sed -n 's/.*WARN: configuration file contains \(.*option.*\)/pgBackRest reports an \1/p' "$work/errors" | fact error
     else
         echo "no response within 30 s" | cat "$work/errors" - | fact unreadable
     fi
@@ -128,10 +159,21 @@ backup_install() {
         systemctl --quiet disable --now "$units-backup.timer"
     fi
     shift 2
+    [ -e "$directory/.check-due" ] || backup_mark installed
     install_set "$@"
 }
 
+# backup_mark [STATE]: records how far the checks of the installed files have come; see BackupSteps.Check
+backup_mark() {
+    if [ $# = 0 ]; then
+        rm -f "$directory/.check-due"
+    else
+        echo "$1" | put_file /dev/stdin "$directory/.check-due" 600 >/dev/null
+    fi
+}
+
 backup_remove() {
+    backup_mark
     install_set
 }
 
@@ -161,20 +203,54 @@ backup_create_stanza() {
     tool --no-online stanza-create
 }
 
+# The check's own segment comes after any backlog, so it is repeated while the archive grows.
 backup_check_archiving() {
-    tool check
+    exec 9<&-
+    limit=180
+    for _ in $(seq 10); do
+        before=$(archive_end)
+        ! tool check 2>"$work/check" || return 0
+        [ "$(archive_end)" != "$before" ] || break
+    done
+    fail "$(grep . "$work/check" || echo "pgbackrest check has not finished within $limit s")"
+}
+
+archive_end() {
+    (limit=30 && tool --io-timeout=10 info --output=json 2>/dev/null) | grep -o '"max":"[0-9A-F]*"' || true
+}
+
+# backup_expire CONFIG: comes before the installation, for which a full disk may have no room
+backup_expire() {
+    exec 9<&-
+    limit=3600
+    use_without_installing "$1"
+    tool expire
+}
+
+# Other calls need not wait for a backup, and it need not wait after earlier failures.
+before_backup() {
+    exec 9<&-
+    rm -f "/run/$units-backup/retry"
 }
 
 backup_take() {
-    # Other calls need not wait for the backup.
-    exec 9<&-
+    before_backup
+    while is_backup_running; do sleep 1; done
     systemctl start "$units-backup.service" || fail_with_log "$units-backup.service"
     list_repository
 }
 
+# backup_take_now TYPE
 backup_take_now() {
+    before_backup
+    [ -e "$tool_config" ] || fail "$tool_config does not exist; run \"matriarchctl apply\" first"
+    renice -n 10 $$ >/dev/null
+    tool --type="$1" backup
+    list_repository
+}
+
+backup_list() {
     exec 9<&-
-    tool --type=diff backup
     list_repository
 }
 

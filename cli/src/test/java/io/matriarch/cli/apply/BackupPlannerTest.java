@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +88,8 @@ class BackupPlannerTest {
     /** Runs the plan on the model. */
     private void apply() {
         Facts facts = facts();
-        for (Step step : Planner.plan(facts, false).steps) {
+        for (Step step :
+                Planner.plan(facts, false).steps.stream().map(BackupPlannerTest::unwrap).toList()) {
             if (step instanceof BackupSteps.Install install) {
                 install.hosts().forEach(this::install);
             } else if (step instanceof BackupSteps.StartTimers timers) {
@@ -112,6 +114,7 @@ class BackupPlannerTest {
     }
 
     private void install(BackupHost host) {
+        on(host.address()).put("config", host.wanted().orElseThrow().config());
         on(host.address()).putAll(ModelCluster.installed(host.files().wanted()));
         on(host.address())
                 .put("repository", host.wanted().orElseThrow().section().repository().location());
@@ -183,6 +186,59 @@ class BackupPlannerTest {
     static Stream<Arguments> laterRuns() {
         return Stream.of(
                 later("no change", t -> {}, "", "Nothing to do"),
+                later(
+                        "files that were never checked",
+                        t -> t.on("h1").put("check_due", "installed"),
+                        "CheckArchiving",
+                        ""),
+                later(
+                        "a failed check of archiving",
+                        t -> t.on("h1").put("check_due", "archiving"),
+                        "CheckArchiving",
+                        ""),
+                later(
+                        "a restore test that apply has begun",
+                        t -> t.on("h1").put("check_due", "restore"),
+                        "CheckArchiving TestRestore",
+                        ""),
+                later(
+                        "a failed check, and a new member during an outage",
+                        t -> {
+                            t.on("h1").put("check_due", "archiving");
+                            t.on("h6").put("unreachable", "timed out");
+                            t.nodes = "a1 b2 c3 d4";
+                        },
+                        "Install start CheckArchiving StartTimers",
+                        ""),
+                later(
+                        "new defaults during an outage",
+                        t -> {
+                            t.installedWith("", "archive-async=y\n");
+                            t.on("h6").put("unreachable", "timed out");
+                        },
+                        "Install",
+                        "timed out; run apply again"),
+                later(
+                        "a lower keep_days",
+                        t -> {
+                            t.installedWith("retention-full=30", "retention-full=14");
+                            t.backups = "F01T02:00 D02T02:00 F05T02:00 F20T11:00";
+                        },
+                        "Expire Install Install CheckAccess CheckArchiving",
+                        "with their WAL: F01T02:00, D02T02:00"),
+                later(
+                        "a lower keep_days that expires nothing",
+                        t -> t.installedWith("retention-full=30", "retention-full=14"),
+                        "Install Install CheckAccess CheckArchiving",
+                        "new pgbackrest.conf (repo1-retention-full=14)"),
+                later(
+                        "a removal during a backup",
+                        t -> {
+                            t.cluster.sections = List.of();
+                            t.on("h6").put("backup_running", "yes");
+                        },
+                        "restart Remove Remove",
+                        "this plan can abort it"),
                 later(
                         "a stopped timer",
                         t -> t.on("h6").remove("timers"),
@@ -313,10 +369,32 @@ class BackupPlannerTest {
         assertThat(plan.obstacles).isEmpty();
         assertThat(
                         plan.steps.stream()
-                                .flatMap(step -> word(step).stream())
+                                .flatMap(step -> word(unwrap(step)).stream())
                                 .collect(Collectors.joining(" ")))
                 .isEqualTo(steps);
         assertThat(String.join("\n", plan.lines("demo"))).contains(text);
+    }
+
+    private static Step unwrap(Step step) {
+        return step instanceof BackupSteps.Recorded recorded ? recorded.step() : step;
+    }
+
+    /** As if the hosts had been set up with this text in place of that one. */
+    private void installedWith(String old, String current) {
+        found.values()
+                .forEach(
+                        facts -> {
+                            facts.put("config", facts.get("config").replace(current, old));
+                            Stream.of("checksums", "installed_checksums")
+                                    .forEach(
+                                            name ->
+                                                    facts.put(
+                                                            name,
+                                                            facts.get(name)
+                                                                    .replaceAll(
+                                                                            "\\w+(  \\S+pgbackrest.conf)",
+                                                                            "0$1")));
+                        });
     }
 
     private static Optional<String> word(Step step) {
@@ -396,6 +474,19 @@ class BackupPlannerTest {
                         "",
                         "archive_command in cluster.yml conflicts"),
                 row(
+                        "archiving on standbys",
+                        t -> t.cluster.settings = parameter("archive_mode", "always"),
+                        "",
+                        "takes no backup with archive_mode: always"),
+                later(
+                        "a rebuild beside the running cluster",
+                        t -> {
+                            t.loseAllMembers();
+                            t.on("h6").put("former_members", "h7\nh8");
+                        },
+                        "",
+                        "backs up h7, h8, where PostgreSQL still runs"),
+                row(
                         "another tool",
                         t -> t.cluster.settings = Map.of("restore", Map.of("tool", "barman")),
                         "",
@@ -456,6 +547,69 @@ class BackupPlannerTest {
         ApplyPlan plan = plan();
         assertThat(plan.obstacles).singleElement().asString().contains(text);
         assertThat(plan.steps).isEmpty();
+    }
+
+    @Test
+    void theOperatorsOptionsWinOverTheDefaultsOfACommand() {
+        Facts facts = cluster.facts(nodes);
+        BackupSection plain = BackupSection.of("h6");
+        BackupSection tuned =
+                new BackupSection(
+                        plain.document(),
+                        plain.repository(),
+                        14,
+                        2,
+                        7,
+                        Map.of("process-max", "1", "archive-async", "n"));
+        Function<BackupSection, Map<String, String>> options =
+                section ->
+                        PgBackRestConfig.options(
+                                new BackupFiles(
+                                                facts.files(),
+                                                section,
+                                                Optional.of(facts.nodes().get(0).spec()),
+                                                16,
+                                                true)
+                                        .config());
+
+        assertThat(options.apply(plain))
+                .containsEntry("archive-push:archive-async", "y")
+                .containsEntry("backup:process-max", "4")
+                .containsEntry("restore:process-max", "8")
+                .containsEntry("tls-server-address", "::");
+        assertThat(options.apply(tuned).keySet())
+                .filteredOn(it -> it.matches(".*(process-max|archive-async)"))
+                .containsExactly("archive-async", "process-max");
+    }
+
+    @Test
+    void aFailedRestoreTestIsForgottenWhenTestsAreTurnedOff() {
+        BackupSection plain = BackupSection.of("h6");
+        cluster.sections =
+                List.of(
+                        new BackupSection(
+                                plain.document(), plain.repository(), 14, 2, 0, Map.of()));
+        apply();
+        on("h1").put("check_due", "restore");
+
+        assertThat(plan().steps)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        BackupSteps.Recorded.class, step -> assertThat(step.hosts()).hasSize(4));
+    }
+
+    @Test
+    void anOutageOfTheRepositoryEndsWithoutAPromise() {
+        apply();
+        assertThat(facts().sections().get(0).summary())
+                .singleElement()
+                .asString()
+                .startsWith("Backups go to h6");
+        on("h6").put("unreachable", "timed out");
+        assertThat(facts().sections().get(0).summary())
+                .singleElement()
+                .asString()
+                .startsWith("No backups or WAL go to h6");
     }
 
     @Test

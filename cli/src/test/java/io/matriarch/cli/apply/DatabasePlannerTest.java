@@ -33,7 +33,11 @@ class DatabasePlannerTest {
             none          | none     | no   | no    | CreateOwner Create      | ''
             ours current  | none     | yes  | no    | Create                  | ''
             ours current  | owned    | yes  | no    | ''                      | ''
-            ours stale    | owned    | yes  | no    | ''                      | or use --new-password
+            ours stale    | owned    | yes  | no    | ''                      | or use --reset-password
+            ours stale    | owned    | yes  | reset | SetPassword             | the password in app.pgpass
+            ours current  | owned    | yes  | reset | ''                      | ''
+            ours stale    | owned    | no   | reset | refused                 | app.pgpass is missing
+            other stale   | owned    | yes  | reset | refused                 | use ALTER ROLE
             ours stale    | owned    | yes  | yes   | SetPassword             | need the new password
             ours stale    | owned    | no   | no    | refused                 | app.pgpass is missing
             ours stale    | owned    | no   | yes   | SetPassword             | need the new password
@@ -48,7 +52,8 @@ class DatabasePlannerTest {
         Databases wanted =
                 new Databases(
                         List.of(new Database("shop", "app")),
-                        renew.equals("yes") ? Set.of("app") : Set.of());
+                        renew.equals("yes") ? Set.of("app") : Set.of(),
+                        renew.equals("reset") ? Set.of("app") : Set.of());
         cluster.sections = List.of(wanted);
         if (file.equals("yes")) {
             Files.writeString(directory.resolve("demo/app.pgpass"), "*:*:*:app:s3cret");

@@ -102,7 +102,8 @@ class ReleaseAppliedClusterTest {
         Optional<ClusterNode> member =
                 spec.members().stream().filter(it -> it.name().equals(name)).findFirst();
         BackupFiles wanted =
-                new BackupFiles(files, spec.section(BackupSection.class).orElseThrow(), member);
+                new BackupFiles(
+                        files, spec.section(BackupSection.class).orElseThrow(), member, 2, false);
         String checksums = read(name, "matriarch/backup-throwaway/.sha256").strip();
         BackupHost host =
                 new BackupHost(name, name, Optional.of(wanted), Map.of("checksums", checksums));

@@ -7,7 +7,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -93,12 +93,12 @@ class RepositoryListingTest {
                     not early on the next day  | F27T02:10 D28T03:05   | 29T01:00 | none
                     """)
     void decidesWhichBackupIsDue(String name, String backups, String now, String due) {
-        assertThat(listing(backups).due(time(now), 2, Set.of()).orElse("none")).isEqualTo(due);
+        assertThat(listing(backups).due(time(now), 2, Map.of()).orElse("none")).isEqualTo(due);
     }
 
     @Test
     void aPromotedRestoreMakesOneFullBackupDue() {
-        Set<String> outdated = Set.of("F20T02:10");
+        Map<String, String> outdated = Map.of("F20T02:10", "full");
         assertThat(listing("F20T02:10").due(time("20T12:00"), 2, outdated)).contains("full");
         assertThat(listing("F20T02:10 F20T12:01").due(time("20T12:02"), 2, outdated)).isEmpty();
     }
@@ -125,6 +125,7 @@ class RepositoryListingTest {
             textBlock =
                     """
                     [FormatError] unable to load info file 'a':\\nline 1: \5\25x | [FormatError] unable to load info file 'a': check the encryption key
+                    unable to load 'a':\\nFileOpenError: [13] Permission denied\\nHINT: x | unable to load 'a': [13] Permission denied
                     [CryptoError] unable to verify certificate                  | [CryptoError] unable to verify certificate
                     failed with 404:\\nhost: h\\n<Message>No bucket</Message>   | failed with 404: No bucket
                     """)

@@ -100,7 +100,7 @@ class VirtualIpPlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"running, ''", "files, edited"})
+    @CsvSource({"running, ''", "installed_checksums, ''"})
     void repairsOnlyTheHostThatDiffers(String fact, String value) {
         install();
         hosts.get("h2").put(fact, value);
