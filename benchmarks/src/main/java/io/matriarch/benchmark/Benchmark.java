@@ -1,5 +1,6 @@
 package io.matriarch.benchmark;
 
+import io.matriarch.benchmark.backup.BackupBenchmark;
 import io.matriarch.benchmark.commands.CommandsBenchmark;
 import io.matriarch.benchmark.costs.CatalogBenchmark;
 import io.matriarch.benchmark.costs.Costs;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Option;
         name = "benchmarks/run",
         mixinStandardHelpOptions = true,
         subcommands = {
+            BackupBenchmark.class,
             CatalogBenchmark.class,
             CommandsBenchmark.class,
             Costs.class,

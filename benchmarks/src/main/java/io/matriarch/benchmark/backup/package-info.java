@@ -1,0 +1,2 @@
+/** The throughput of WAL archiving, backups and restores with pgBackRest. */
+package io.matriarch.benchmark.backup;
