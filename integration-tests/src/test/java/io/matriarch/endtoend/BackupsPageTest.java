@@ -65,7 +65,8 @@ class BackupsPageTest {
         run(ADMIN, installation().get(2));
         addNodes();
         run(ADMIN, installation().get(3));
-        sql("create table orders as select generate_series(1, 1000) id");
+        sql(
+                "create table orders (id int primary key); insert into orders select generate_series(1, 1000)");
     }
 
     @AfterEach
@@ -82,7 +83,7 @@ class BackupsPageTest {
     @Tag("long")
     void withPgBackRest() throws Exception {
         assertThat(run(ADMIN, pgBackRest().get(1))).contains("The restore test has passed");
-        restoreAfter(blocks(PAGE, "The schedule").get(0));
+        restoreAfter(blocks(PAGE, "Take and list backups").get(0));
         // After a backup that follows the last commit, the rebuild would replay no commit.
         run(ADMIN, "systemctl stop matriarch-demo-backup.timer");
         rebuild(() -> blocks(PAGE, REBUILD));
@@ -141,7 +142,9 @@ class BackupsPageTest {
         String addresses =
                 "restoring=%s leader=%s database=postgres"
                         .formatted(restoringNode(output), leader());
-        run(ADMIN, commands.get(1).replaceFirst("restoring=.*", addresses) + commands.get(2));
+        run(ADMIN, commands.get(1).replaceFirst("restoring=.*", addresses));
+        sql("delete from orders where id % 2 = 0");
+        run(ADMIN, commands.get(2).replaceFirst("restoring=.*", addresses) + commands.get(3));
         assertThat(sql("select count(*) from orders")).isEqualTo("1001");
     }
 
