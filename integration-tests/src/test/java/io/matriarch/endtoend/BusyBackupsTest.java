@@ -155,6 +155,8 @@ class BusyBackupsTest {
     }
 
     private void aFullRepositoryIsFreed() throws Exception {
+        // The first of these expires, and makes room for the backup that apply takes.
+        hosts.admin("matriarchctl backup demo; matriarchctl backup demo");
         hosts.admin(AGE_BACKUPS);
         hosts.admin("! cat /dev/zero >" + REPOSITORY + "/filler");
         writeWal(hosts.primary(), 1000);
