@@ -172,7 +172,7 @@ class BackupRepositoriesTest {
         String former = hosts.primary();
         hosts.admin("systemctl kill --signal=STOP matriarch-demo-pgbackrest");
         hosts.on(former, "systemctl stop matriarch");
-        hosts.sql(hosts.primary(), "update orders set id = id");
+        hosts.sql(hosts.awaitSuccessorOf(former), "update orders set id = id");
         hosts.on(former, "systemctl start matriarch");
         awaitExplain(text -> text.contains("archiver_failing"));
         hosts.admin("systemctl kill --signal=CONT matriarch-demo-pgbackrest");
@@ -321,8 +321,8 @@ class BackupRepositoriesTest {
         hosts.admin(CTL + "restore demo --finish --force");
         hosts.on(hosts.primary(), TOOL + "--type=diff backup");
         awaitBackups(hosts.primary(), 3);
-        // The result of the last restore test was lost with the DCS.
-        assertThat(apply("")).contains("[1/1] test a restore", PASSED);
+        // The new hosts are not checked yet, and the result of the last restore test was lost.
+        assertThat(apply("")).contains("[2/2] test a restore", PASSED);
     }
 
     private void generate(String options) throws Exception {

@@ -247,10 +247,7 @@ class BusyBackupsTest {
                 former,
                 "runuser -u postgres -- setsid -f psql -qc 'insert into history select * from history' >/dev/null 2>&1");
         hosts.lose(former);
-        await().atMost(Duration.ofMinutes(1))
-                .ignoreException(AssertionError.class)
-                .until(() -> !hosts.primary().equals(former));
-        writeWal(hosts.primary(), 1000);
+        writeWal(hosts.awaitSuccessorOf(former), 1000);
         hosts.add("node4", SshHosts.address(4));
         hosts.edit(text -> text.replace("192.168.1.1" + former.substring(4), SshHosts.address(4)));
         String target = hosts.sql(hosts.primary(), "select pg_create_restore_point('after')");

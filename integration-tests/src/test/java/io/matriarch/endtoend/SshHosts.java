@@ -1,11 +1,13 @@
 package io.matriarch.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -163,6 +165,13 @@ final class SshHosts implements AutoCloseable {
             }
         }
         throw new AssertionError("there is no primary");
+    }
+
+    /** Waits for a failover from this machine, and returns the new primary. */
+    String awaitSuccessorOf(String former) {
+        return await().atMost(Duration.ofMinutes(1))
+                .ignoreException(AssertionError.class)
+                .until(this::primary, name -> !name.equals(former));
     }
 
     @Override
