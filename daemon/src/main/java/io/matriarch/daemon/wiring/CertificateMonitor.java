@@ -2,7 +2,7 @@ package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.tls.CertificateCheck;
-import io.matriarch.postgres.diagnostics.BackgroundCheck;
+import io.matriarch.postgres.os.BackgroundCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

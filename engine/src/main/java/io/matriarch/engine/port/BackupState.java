@@ -106,6 +106,10 @@ public record BackupState(
                 .isPresent();
     }
 
+    public Optional<Duration> retention() {
+        return config.backupRetention();
+    }
+
     public Optional<Duration> testInterval() {
         return config.testInterval();
     }

@@ -5,7 +5,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.postgres.conf.RestoreCommand;
-import io.matriarch.postgres.diagnostics.BackgroundCheck;
+import io.matriarch.postgres.os.BackgroundCheck;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.DcsCache;

@@ -20,6 +20,7 @@ import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.monitor.CommitWaitMonitor;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
+import io.matriarch.postgres.os.BackgroundCheck;
 import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.rewind.DiscardedWal;
 import io.matriarch.postgres.server.DcsCache;

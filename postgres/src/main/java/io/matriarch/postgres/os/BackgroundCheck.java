@@ -1,4 +1,4 @@
-package io.matriarch.postgres.diagnostics;
+package io.matriarch.postgres.os;
 
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.port.Fault;
-import io.matriarch.postgres.diagnostics.BackgroundCheck;
+import io.matriarch.postgres.os.BackgroundCheck;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;

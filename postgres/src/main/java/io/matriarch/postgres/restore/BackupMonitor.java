@@ -5,7 +5,7 @@ import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
-import io.matriarch.postgres.diagnostics.BackgroundCheck;
+import io.matriarch.postgres.os.BackgroundCheck;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ProgramRunner;

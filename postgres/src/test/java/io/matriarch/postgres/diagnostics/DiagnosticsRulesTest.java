@@ -8,6 +8,7 @@ import io.matriarch.engine.port.ServerDiagnostics.Disk;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure.Cause;
 import io.matriarch.engine.port.ServerDiagnostics.WaitingCommits;
 import io.matriarch.postgres.monitor.Activity;
+import io.matriarch.postgres.os.BackgroundCheck;
 import io.matriarch.postgres.rewind.LeaderProbe.Timelines;
 import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.postgres.wal.HistoryFile;

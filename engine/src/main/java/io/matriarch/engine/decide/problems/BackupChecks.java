@@ -63,8 +63,7 @@ record BackupChecks(Situation s, BackupState backups) {
                                 ? " and %d more files".formatted(files.size() - NAMED_FILES)
                                 : "");
         String expiry =
-                backups.config()
-                        .backupRetention()
+                backups.retention()
                         .map(retention -> "can expire from " + damage.since().plus(retention))
                         .orElse("expires by the backup tool's retention");
         return Finding.of(
