@@ -142,6 +142,7 @@ final class LedgerChecks implements Observer, World.Watcher {
     private void judge(Node primary, boolean last) {
         WalEnd wal = WalEnd.of(primary.server());
         Set<Assumption> used = EnumSet.noneOf(Assumption.class);
+        boolean deposed = !last && unfenced.isDeposedInMaintenance(primary);
         for (Batch batch : ledger.batches()) {
             batch.missingIn(wal)
                     .map(kept -> new Loss(primary, batch, kept))
@@ -160,7 +161,9 @@ final class LedgerChecks implements Observer, World.Watcher {
                             });
         }
         used.forEach(verdicts::assumed);
-        consumer.judge(primary, !used.isEmpty());
+        if (!deposed) {
+            consumer.judge(primary, !used.isEmpty());
+        }
         snapshots.judged(wal);
     }
 
@@ -173,7 +176,7 @@ final class LedgerChecks implements Observer, World.Watcher {
 
     /** The operator can restart such a primary, which begins a new session but replaces nothing. */
     private boolean isDeposedInMaintenance(Loss loss) {
-        return unfenced.reason(loss.primary()).equals(Optional.of(Assumption.MAINTENANCE_MODE))
+        return unfenced.isDeposedInMaintenance(loss.primary())
                 && loss.primary().server().timeline().number() < loss.batch().branch.number();
     }
 

@@ -22,6 +22,9 @@ final class UnfencedPrimaries implements Observer {
     /** Members that have told the others that they left maintenance mode. */
     private final Set<Node> resumed = new HashSet<>();
 
+    /** Primaries that maintenance mode has kept running beside a later timeline. */
+    private final Set<Node> deposed = new HashSet<>();
+
     UnfencedPrimaries(Cluster cluster, Leases leases, Elections elections) {
         this.leases = leases;
         this.elections = elections;
@@ -39,6 +42,11 @@ final class UnfencedPrimaries implements Observer {
             return Optional.of(Assumption.FROZEN_MACHINE);
         }
         return Optional.ofNullable(reasons.get(node));
+    }
+
+    /** This lasts until the server stops, also if it renews a restored leader key before that. */
+    boolean isDeposedInMaintenance(Node node) {
+        return deposed.contains(node);
     }
 
     @Override
@@ -98,6 +106,7 @@ final class UnfencedPrimaries implements Observer {
                 resumed.remove(node);
             }
             if (!server.isAlive()) {
+                deposed.remove(node);
                 // A member that assumes that its lease is valid restarts its primary after a crash.
                 if (reasons.get(node) != Assumption.UNDETECTABLE_LEASE_END
                         || leases.deceivedUntil(node) <= cluster.world().nanos()) {
@@ -106,6 +115,13 @@ final class UnfencedPrimaries implements Observer {
             } else if (server.isOrWasPrimary() || server.isBeingPromoted()) {
                 if (!node.guardian().isArmed() && wasLastToldToPause(node)) {
                     reasons.put(node, Assumption.MAINTENANCE_MODE);
+                    if (cluster.nodes().stream()
+                            .anyMatch(
+                                    other ->
+                                            other.server().timeline().number()
+                                                    > server.timeline().number())) {
+                        deposed.add(node);
+                    }
                 } else if (!node.guardian().isInstalled() && !node.isDaemonRunning()) {
                     reasons.put(node, Assumption.NO_GUARDIAN);
                 }

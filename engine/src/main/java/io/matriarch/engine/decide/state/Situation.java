@@ -94,13 +94,16 @@ public record Situation(
     }
 
     /**
-     * Without a member key, the deadline that the previous daemon left shows that it was fenced.
+     * Without a member key, the deadline that the previous daemon left shows that it was fenced. So
+     * does a key of this daemon that can still be on its way.
      */
     private boolean isPauseKnown() {
         return lastView.map(last -> last.members().get(me.name()))
                 .filter(record -> !record.isBlank())
                 .map(Member::pause)
-                .orElse(lease.state() != LeaseState.INHERITED);
+                .orElse(
+                        lease.state() != LeaseState.INHERITED
+                                && !memory.grace().publishedNoPause());
     }
 
     /** The view. Call it only where the DCS is known to be reachable. */

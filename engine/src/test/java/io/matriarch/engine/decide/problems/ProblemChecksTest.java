@@ -614,6 +614,7 @@ class ProblemChecksTest {
                                                         .remembering(
                                                                 Memory.START.withGrace(
                                                                         new GraceMemory(
+                                                                                false,
                                                                                 OptionalLong
                                                                                         .empty(),
                                                                                 OptionalLong

@@ -41,6 +41,7 @@ class CascadeFallbackTest {
         long since = Situations.NOW - Duration.ofSeconds(seconds).toNanos();
         return Memory.START.withGrace(
                 new GraceMemory(
+                        false,
                         OptionalLong.of(since),
                         OptionalLong.empty(),
                         OptionalLong.empty(),

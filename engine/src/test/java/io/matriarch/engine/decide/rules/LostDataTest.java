@@ -33,6 +33,7 @@ class LostDataTest {
         long start = Situations.NOW - Duration.ofSeconds(seconds).toNanos();
         return Memory.START.withGrace(
                 new GraceMemory(
+                        false,
                         OptionalLong.empty(),
                         OptionalLong.of(start),
                         OptionalLong.empty(),

@@ -431,6 +431,7 @@ public final class Situations {
         return remembering(
                 memory.withGrace(
                         new GraceMemory(
+                                false,
                                 OptionalLong.empty(),
                                 OptionalLong.empty(),
                                 OptionalLong.of(NOW - time.toNanos()),
