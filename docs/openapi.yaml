@@ -618,7 +618,7 @@ paths:
     post:
       operationId: checkLogins
       tags: [configuration]
-      summary: Log in to the other members, as after a failover.
+      summary: Log in to this member as after a restart, and to the others as after a failover.
       security: [{}, {basicAuth: []}]
       requestBody:
         content: {application/json: {schema: {type: object, properties: {servers: {type: array, items: {type: string}, description: Only these members.}}}}}
@@ -636,7 +636,7 @@ paths:
                     items:
                       type: object
                       required: [client, server, role, error]
-                      properties: {client: {type: string}, server: {type: string}, role: {type: string, enum: [replication, rewind]}, error: {type: string}}
+                      properties: {client: {type: string}, server: {type: string}, role: {type: string, enum: [replication, rewind, superuser, local replication]}, error: {type: string}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}

@@ -129,7 +129,7 @@ class ClusterSourceTest {
     }
 
     @Test
-    void aSettingWithoutEffectIsNamed() throws IOException {
+    void aDynamicSettingMayStandAmongTheSharedOnes() throws IOException {
         create("{}");
         edit(
                 text ->
@@ -138,8 +138,20 @@ class ClusterSourceTest {
                                         "      max_connections: 500\n      ssl_ca_file:")
                                 + "  ttl: 60\n");
         assertThat(run("files").err())
-                .contains("max_connections", "ttl")
+                .contains("do not change the dynamic configuration")
+                .doesNotContain("ignored");
+
+        edit(text -> text.replace("max_connections: 500", "max_connections: many"));
+        assertThat(run("files").err())
+                .containsPattern("max_connections.*cluster.yml:\\d+")
                 .doesNotContain("MATRIARCH_CONFIGURATION");
+
+        edit(
+                text ->
+                        text.replace("max_connections: many", "max_connections: 500")
+                                + "  short_ttl: 20\n");
+        assertThat(run("files").err())
+                .contains("short_ttl is a dynamic setting", "set it only once");
     }
 
     @Test

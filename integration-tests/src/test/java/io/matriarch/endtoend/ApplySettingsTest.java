@@ -82,9 +82,9 @@ class ApplySettingsTest extends ApplyFixture {
                 text ->
                         text.replace("shared_preload_libraries: lacking", "work_mem: 8MB")
                                 .replace("short_ttl: 10", "short_ttl: 12"));
-        assertThat(chores.apply("")).contains("no restart is needed", "edit-config");
+        assertThat(chores.apply("")).contains("no restart is needed");
         assertThat(hosts.sql("node3", "show work_mem")).isEqualTo("8MB");
-        assertThat(hosts.admin(CTL + "show-config")).contains("short_ttl: 10");
+        assertThat(hosts.admin(CTL + "show-config")).contains("short_ttl: 12");
 
         hosts.edit(text -> text.replace("work_mem: 8MB", "shared_buffers: 200MB"));
         chores.killIn("wait for", "");

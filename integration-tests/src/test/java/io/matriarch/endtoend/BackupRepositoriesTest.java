@@ -300,6 +300,7 @@ class BackupRepositoriesTest {
     private void rebuild() throws Exception {
         hosts.sql(hosts.primary(), "insert into orders values (1001)");
         hosts.on(hosts.primary(), TOOL + "check");
+        hosts.admin(CTL + "edit-config --force --pg max_connections=123; " + APPLY);
         for (String node : NODES) {
             hosts.lose(node);
         }
@@ -318,6 +319,9 @@ class BackupRepositoriesTest {
 
         hosts.admin(output.get(output.size() - 1));
         assertThat(hosts.sql(hosts.primary(), "select count(*) from orders")).isEqualTo("1001");
+        assertThat(hosts.sql(hosts.primary(), "show max_connections"))
+                .as("a setting that is newer than the backup")
+                .isEqualTo("123");
         hosts.admin(CTL + "restore demo --finish --force");
         hosts.on(hosts.primary(), TOOL + "--type=diff backup");
         awaitBackups(hosts.primary(), 3);

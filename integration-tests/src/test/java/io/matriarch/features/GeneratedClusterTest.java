@@ -84,6 +84,7 @@ class GeneratedClusterTest {
                     .contains("CREATE TABLE");
             awaitCertificate(ports);
             runsFailingSqlOnce();
+            takesBackRulesThatLockOutTheDaemon();
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
             assertThat(run("matriarchctl -c demo/matriarchctl.yml reload demo --force"))
                     .contains("Reload request received");
@@ -93,6 +94,21 @@ class GeneratedClusterTest {
             assertThat(run(withoutCa.formatted(ports.get(1))))
                     .contains("from any member", "TLS settings");
         }
+    }
+
+    private void takesBackRulesThatLockOutTheDaemon() throws Exception {
+        String config = "; matriarchctl -c demo/matriarchctl.yml show-config";
+        assertThat(
+                        run(
+                                "sed -i 's/^\\( *- \\)local all all peer/\\1host all postgres all reject\\n&/' demo/cluster.yml; ! matriarchctl apply demo --force"
+                                        + config))
+                .contains("the change was taken back", "a rejects the superuser login of a")
+                .doesNotContain("- host all postgres all reject");
+        assertThat(
+                        run(
+                                "sed -i 's/all postgres all reject/all app all reject/' demo/cluster.yml; matriarchctl apply demo --force"
+                                        + config))
+                .contains("- host all app all reject");
     }
 
     /** Only a failed login may make host.sh try the next password. */

@@ -12,6 +12,7 @@ import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.codec.FileErrors;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.plugin.RaftAdministration;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -20,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +37,7 @@ public record Apply(
         Options options) {
     /**
      * @param force whether to skip the confirmation
+     * @param overwriteDynamic whether {@code cluster.yml} wins over {@code edit-config}
      * @param allowOutdated whether the directory may have missed a run
      * @param skipped the names of the nodes that are not contacted
      * @param timeout of each remote command, and of each wait
@@ -43,6 +46,7 @@ public record Apply(
             boolean dryRun,
             boolean force,
             boolean overwrite,
+            boolean overwriteDynamic,
             boolean allowOutdated,
             Set<String> skipped,
             List<String> ssh,
@@ -100,7 +104,7 @@ public record Apply(
         Console console = surroundings.console();
         Survey survey =
                 new Survey(
-                        surroundings, ssh, directory.render(cluster, renewal), options.skipped());
+                        surroundings, ssh, directory, directory.render(cluster, renewal), options);
         Facts facts = survey.take();
         ApplyPlan plan = plan(facts);
         plan.lines(cluster.name()).forEach(console::line);
@@ -124,7 +128,9 @@ public record Apply(
                 return planAndRun(ssh, renewal, first);
             }
         }
-        if (!plan.steps.isEmpty() && !execute(plan, ssh, facts)) {
+        if (plan.steps.isEmpty()) {
+            facts.cluster().view().ifPresent(saveDynamic(facts));
+        } else if (!execute(plan, ssh, facts)) {
             return Verdict.REFUSED;
         }
         if (plan.partial) {
@@ -149,12 +155,18 @@ public record Apply(
         return Verdict.DONE;
     }
 
+    private Consumer<ClusterView> saveDynamic(Facts facts) {
+        return view -> facts.mergeWith(view).ifPresent(it -> facts.history().write(directory, it));
+    }
+
     private boolean execute(ApplyPlan plan, Ssh ssh, Facts facts) throws InterruptedException {
         Console console = surroundings.console();
         // The client loads its TLS files at the first request, after they were written.
         String config = facts.files().contents().get(ClusterDirectory.CTL_CONFIG);
         try (ClusterClient client = new ClusterClient(config, cluster.usesRaft(), console)) {
             StepRunner runner = new StepRunner(surroundings, ssh, directory, facts, client);
+            // Before a step replaces the installed files, from which the base may have come.
+            facts.history().writeBase(directory, facts.history().base());
             if (plan.changesHosts()) {
                 // The directory comes first, so that an interruption does not make it outdated.
                 Revision next =
@@ -168,6 +180,9 @@ public record Apply(
                         "[%d/%d] %s"
                                 .formatted(i + 1, plan.steps.size(), plan.steps.get(i).title()));
                 plan.steps.get(i).run(runner);
+            }
+            if (!plan.partial && !plan.awaitsRestore) {
+                saveDynamic(facts).accept(runner.view());
             }
         } catch (StepFailure | RaftAdministration.NotDone e) {
             console.line("Failed: " + e.getMessage());

@@ -28,6 +28,11 @@ final class ApplyPlan {
     /** The nodes on which each setting or file changes. */
     final Map<String, List<String>> changes = new LinkedHashMap<>();
 
+    final List<String> dynamicChanges = new ArrayList<>();
+
+    /** A part of {@code cluster.yml} is not in effect after the steps, and a warning says which. */
+    boolean differs;
+
     /** The steps only bring the cluster back. The rest can be planned when it has a leader. */
     boolean partial;
 
@@ -40,6 +45,12 @@ final class ApplyPlan {
 
     void warn(String format, Object... arguments) {
         warnings.add(format.formatted(arguments));
+    }
+
+    /** Warns of a difference between {@code cluster.yml} and the cluster that this run leaves. */
+    void differ(String format, Object... arguments) {
+        warn(format, arguments);
+        differs = true;
     }
 
     /** For what keeps a new member from working, but must not block the upkeep of a cluster. */
@@ -109,6 +120,15 @@ final class ApplyPlan {
         return steps.stream().map(Step::title).toList();
     }
 
+    private String headline() {
+        if (!steps.isEmpty()) {
+            return "Plan for cluster %s:";
+        }
+        return differs
+                ? "Nothing to do, but cluster %s differs from cluster.yml."
+                : "Nothing to do: cluster %s matches cluster.yml.";
+    }
+
     List<String> lines(String cluster) {
         List<String> lines = new ArrayList<>();
         if (!obstacles.isEmpty()) {
@@ -120,11 +140,9 @@ final class ApplyPlan {
         changes.forEach(
                 (change, nodes) ->
                         lines.add("Change on %s: %s".formatted(String.join(", ", nodes), change)));
-        lines.add(
-                (steps.isEmpty()
-                                ? "Nothing to do: cluster %s matches cluster.yml."
-                                : "Plan for cluster %s:")
-                        .formatted(cluster));
+        dynamicChanges.forEach(
+                change -> lines.add("Change in the dynamic configuration: " + change));
+        lines.add(headline().formatted(cluster));
         for (int i = 0; i < steps.size(); i++) {
             lines.add("  %d. %s".formatted(i + 1, steps.get(i).title()));
         }

@@ -79,7 +79,11 @@ final class ClusterClient implements AutoCloseable {
             ClusterHealth health = ClusterHealth.of(session.api(), view);
             List<String> faults = new ArrayList<>(health.problems(List.of()));
             problems(view).stream()
-                    .filter(it -> it.is(ProblemCode.MEMBER_LOGIN_REJECTED))
+                    .filter(
+                            it ->
+                                    it.is(ProblemCode.MEMBER_LOGIN_REJECTED)
+                                            || it.is(ProblemCode.MEMBER_CONFIG_INVALID)
+                                            || it.is(ProblemCode.POSTGRES_CONFIG_INVALID))
                     .forEach(it -> faults.add(it.evidence()));
             if (usesRaft && voters.join().isEmpty()) {
                 return ClusterFacts.unavailable("no majority of the Raft voters responds");

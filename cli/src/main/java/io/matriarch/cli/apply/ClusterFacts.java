@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * @param responding the members whose REST API responds
  * @param voters whether each voter of embedded Raft is healthy, by its address
- * @param faults the members that are unhealthy, and the rejected logins
+ * @param faults the members that are unhealthy, and the rejected logins and settings
  * @param outage why the cluster has no leader that responds, or no quorum
  */
 record ClusterFacts(

@@ -79,6 +79,7 @@ record DatabasePlanner(
             return;
         }
         if (unchangeable().isPresent()) {
+            plan.differs |= !facts.isStandbyCluster();
             plan.warn("the databases are left as they are: %s", unchangeable().get());
             return;
         }
@@ -105,7 +106,7 @@ record DatabasePlanner(
             if (!catalog.owned().containsKey(database.name())) {
                 plan.add(new DatabaseStep.Create(database));
             } else if (!catalog.owned().get(database.name())) {
-                plan.warn(
+                plan.differ(
                         "the database \"%s\" keeps its owner, which is not \"%s\"; to change that, use ALTER DATABASE",
                         database.name(), database.owner());
             }

@@ -5,6 +5,7 @@ import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.Revision;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.rest.ClusterSettings;
@@ -21,18 +22,76 @@ import java.util.stream.Stream;
  * @param nodes those of {@code cluster.yml}, without the skipped ones
  * @param formerHosts those that the cluster still knows, and that are not in {@code cluster.yml}
  * @param staleRoles the roles whose password differs from {@code cluster.yml}; empty if unknown
- * @param errors why the new DCS settings or a new host cannot be used
+ * @param overwriteDynamic whether {@code cluster.yml} wins over {@code edit-config}
+ * @param errors why the new settings or a new host cannot be used
  */
 record Facts(
         ClusterFiles files,
         List<Node> nodes,
         List<HostFacts> formerHosts,
         ClusterFacts cluster,
+        DynamicHistory history,
+        boolean overwriteDynamic,
         Optional<List<String>> staleRoles,
         List<String> errors,
         List<SectionPlanner> sections) {
     Facts with(List<SectionPlanner> planners) {
-        return new Facts(files, nodes, formerHosts, cluster, staleRoles, errors, planners);
+        return new Facts(
+                files,
+                nodes,
+                formerHosts,
+                cluster,
+                history,
+                overwriteDynamic,
+                staleRoles,
+                errors,
+                planners);
+    }
+
+    Facts with(Optional<List<String>> stale, List<String> found) {
+        return new Facts(
+                files,
+                nodes,
+                formerHosts,
+                cluster,
+                history,
+                overwriteDynamic,
+                stale,
+                found,
+                sections);
+    }
+
+    /** Empty unless the DCS has the cluster and its configuration. */
+    Optional<DynamicMerge> merge() {
+        return cluster.view().flatMap(this::mergeWith);
+    }
+
+    Optional<DynamicMerge> mergeWith(ClusterView view) {
+        return view.systemId()
+                .flatMap(any -> view.config())
+                .map(DynamicValues::new)
+                .map(this::mergeWith);
+    }
+
+    DynamicMerge mergeWith(DynamicValues live) {
+        return new DynamicMerge(
+                history.base(),
+                new DynamicValues(DynamicSettings.of(files.cluster())),
+                live,
+                overwriteDynamic);
+    }
+
+    /** Whether commits need a standby after the change of the dynamic configuration. */
+    boolean isStrict() {
+        return merge().filter(it -> DynamicPlanner.isStrict(it.result().document())).isPresent();
+    }
+
+    /** The standby that gets new access rules first. It is the same in a repeated run. */
+    Optional<Node> trialStandby() {
+        return nodes.stream()
+                .filter(node -> node.stays() && node.runs() && node.canLead())
+                .filter(node -> cluster.view().filter(view -> view.isLeader(node.name())).isEmpty())
+                .findFirst();
     }
 
     ConfigFile wanted(ClusterNode node) {

@@ -3,6 +3,7 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.apply.HostFacts.Fact;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.DynamicSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -117,16 +118,21 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
         }
         if (sameKind || node.isEdited()) {
             installed.differenceTo(node.wanted()).stream()
-                    .filter(
-                            line ->
-                                    node.isEdited()
-                                            || Node.ADDRESS_LISTS.stream()
-                                                    .noneMatch(line::startsWith))
+                    .filter(line -> node.isEdited() || takesEffect(line))
                     .forEach(line -> show(node, line));
         }
         if (sameKind && facts.systemId().isPresent()) {
             node.changes().forEach(path -> checkChange(node, path));
         }
+    }
+
+    /** The plan shows the changes of the members and of the dynamic configuration separately. */
+    private boolean takesEffect(String change) {
+        String path = change.substring(0, change.indexOf(": "));
+        return !Node.ADDRESS_LISTS.contains(path)
+                && (facts.systemId().isEmpty()
+                        || !path.startsWith(DynamicSettings.PREFIX)
+                                && !DynamicSettings.isDynamicOnly(path));
     }
 
     private void checkChange(Node node, String path) {
@@ -141,10 +147,6 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
         } else if (path.matches("(postgresql|restapi).authentication.*\\.password")
                 && node.wanted().get(path).isEmpty()) {
             plan.refuse("%s is missing from cluster.yml", path);
-        } else if (path.startsWith("bootstrap.")) {
-            plan.warn(
-                    "%s has changed, but counts only for the first start; change the running cluster with \"matriarchctl edit-config\"",
-                    path);
         }
     }
 

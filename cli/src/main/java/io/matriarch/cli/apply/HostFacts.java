@@ -37,6 +37,8 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
         RELOAD_DUE,
         /** The installed parameters for which PostgreSQL may still need a restart. */
         PARAMETERS_DUE,
+        /** The parameters that {@code ALTER SYSTEM} has set, one on each line. */
+        ALTERED,
         /** An interrupted run has turned maintenance mode on. */
         PAUSED,
         /** Of the directory that has last changed this host. */

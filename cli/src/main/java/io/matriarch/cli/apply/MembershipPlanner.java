@@ -5,7 +5,6 @@ import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.RemovedMembers;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.rest.ClusterSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -121,12 +120,10 @@ final class MembershipPlanner {
                 Stream.concat(joined.stream().map(Node::identity), leaving.stream())
                         .filter(it -> !it.isWitness() && !it.equals(node))
                         .count();
-        Settings settings = ClusterSettings.of(view);
         if (node.isWitness() || members > 1) {
             return;
         }
-        if (settings.synchronousMode() != Settings.SynchronousMode.OFF
-                && settings.synchronous().strict()) {
+        if (facts.isStrict()) {
             plan.refuse(
                     "commits would wait without %s, because synchronous_mode_strict is on; add another member first",
                     node.name());

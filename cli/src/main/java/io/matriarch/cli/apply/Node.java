@@ -5,6 +5,7 @@ import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.engine.config.value.Words;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,7 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
                         "postgresql.auto_tune",
                         "shared_buffers");
         return changes().stream()
+                .filter(path -> !DynamicSettings.isDynamicOnly(path))
                 .map(
                         path ->
                                 path.startsWith(PARAMETERS)

@@ -4,6 +4,7 @@ import io.matriarch.cli.apply.HostFacts.Fact;
 import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterNode;
+import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
@@ -71,13 +72,16 @@ final class Planner {
         if (!plan.partial) {
             facts.sections().forEach(section -> section.afterMembers(plan));
         }
+        if (plan.awaitsRestore) {
+            DynamicPlanner.planRebuild(facts, plan);
+        }
         facts.skipped().forEach(this::checkSkip);
     }
 
     /** Restarts are left to a later run, because the cluster has no node to spare. */
     private void checkSkip(ClusterNode node) {
         String name = node.name();
-        plan.warn("%s is skipped; when it is back, run apply again to complete it", name);
+        plan.differ("%s is skipped; when it is back, run apply again to complete it", name);
         if (facts.systemId().isEmpty()) {
             plan.refuse(
                     "no other host has data, so %s cannot be skipped: it can have the only copy",
@@ -161,7 +165,15 @@ final class Planner {
                                             "the passwords cannot change, because they could not be checked"));
             plan.warn("other users of these roles, such as backup tools, need the new passwords");
         }
-        Optional<Node> first = tryAccessRules(view);
+        Optional<DynamicPlanner> dynamic =
+                facts.merge().map(merge -> new DynamicPlanner(facts, merge, plan));
+        dynamic.ifPresentOrElse(
+                DynamicPlanner::check,
+                () ->
+                        plan.differ(
+                                "the dynamic configuration could not be read; see \"matriarchctl explain\""));
+        new IneffectiveSettings(facts, plan).check();
+        Optional<Node> first = tryAccessRules();
         plan.addFor(
                 Step.Install::new,
                 staying,
@@ -170,14 +182,14 @@ final class Planner {
             plan.add(new Step.Resume());
         }
         plan.addFor(Step.Start::new, staying, node -> !node.runs());
-        new MembershipPlanner(facts, plan).addSteps();
+        changeMembers(dynamic);
         // Until now, the old lists have told a repeated run which hosts are leaving.
         plan.addFor(
                 Step.Install::new,
                 staying,
                 node -> node.needsInstall() && !node.needsMoreThanAddressLists());
         restartDaemons(view, operatorsPause);
-        restartPostgres();
+        restartPostgres(dynamic);
         if (facts.files().caStep() == Renewal.SWITCH_CA) {
             plan.addFor(Step.DropOldCa::new, nodes, any -> true);
             plan.warn("clients that do not trust the new CA can no longer connect");
@@ -201,16 +213,30 @@ final class Planner {
             plan.refuse(
                     "maintenance mode is on, so the daemons do not start or stop PostgreSQL; run \"matriarchctl resume\" first");
         }
-        plan.warnings.addAll(faults);
+        faults.forEach(fault -> plan.differ("%s", fault));
         MaintenanceRunCodec.read(view)
                 .filter(run -> RestoreOrder.testIn(run).isEmpty())
                 .ifPresent(this::checkProcedure);
     }
 
-    /** New local rules go to one standby first, which is the same in a repeated run. */
-    private Optional<Node> tryAccessRules(ClusterView view) {
+    private void changeMembers(Optional<DynamicPlanner> dynamic) {
+        dynamic.filter(it -> !it.needsHealthyCluster()).ifPresent(DynamicPlanner::addSteps);
+        new MembershipPlanner(facts, plan).addSteps();
+        dynamic.filter(it -> it.needsHealthyCluster() && !it.merge().writes().isEmpty())
+                .ifPresent(
+                        it -> {
+                            awaitAll();
+                            it.addSteps();
+                        });
+    }
+
+    /** New local rules go to one standby first. */
+    private Optional<Node> tryAccessRules() {
         if (staying.stream()
-                .flatMap(node -> node.changes().stream())
+                .flatMap(
+                        node ->
+                                node.changes().stream()
+                                        .filter(node.wanted().settings()::containsKey))
                 .noneMatch(path -> path.matches("postgresql.pg_(hba|ident).*"))) {
             return Optional.empty();
         }
@@ -224,14 +250,7 @@ final class Planner {
                                                 .contains("restapi.authentication.password"))) {
             plan.refuse("change the access rules and the passwords in separate runs");
         }
-        Optional<Node> standby =
-                staying.stream()
-                        .filter(
-                                node ->
-                                        node.runs()
-                                                && node.canLead()
-                                                && !view.isLeader(node.name()))
-                        .findFirst();
+        Optional<Node> standby = facts.trialStandby();
         plan.addFor(Step.Install::new, standby.stream().toList(), Node::needsMoreThanAddressLists);
         standby.ifPresent(node -> plan.add(new Step.CheckLogins(List.of(node))));
         return standby;
@@ -270,8 +289,8 @@ final class Planner {
                 "health checks fail while a daemon restarts, so a load balancer can close that member's sessions");
     }
 
-    /** A restart that only the dynamic configuration needs is left to the operator. */
-    private void restartPostgres() {
+    /** A restart that only an {@code edit-config} needs is left to the operator. */
+    private void restartPostgres(Optional<DynamicPlanner> dynamic) {
         Set<String> pending = new TreeSet<>();
         facts.cluster()
                 .members()
@@ -281,18 +300,25 @@ final class Planner {
             node.changedParameters().forEach(parameters::add);
             node.host().get(Fact.PARAMETERS_DUE).lines().forEach(parameters::add);
         }
+        dynamic.ifPresent(it -> it.restartFor(pending).forEach(parameters::add));
         if (!parameters.isEmpty() && !postpones("that PostgreSQL may need")) {
             awaitAll();
             plan.add(new Step.RestartPostgres(List.copyOf(parameters)));
             if (nodes.stream().filter(Node::canLead).count() < 3
-                    || !parameters.containsAll(pending)) {
+                    || !parameters.containsAll(pending)
+                    || parameters.stream()
+                            .anyMatch(
+                                    it ->
+                                            it.startsWith("max_")
+                                                    && DynamicSettings.isDynamicOnly(
+                                                            Node.PARAMETERS + it))) {
                 plan.warn(
                         "a rolling restart restarts the primary in place if no replica can take over, or if a lower limit is pending; in strict mode, commits wait for a restarting standby");
             }
         }
         pending.removeAll(parameters);
         if (!pending.isEmpty()) {
-            plan.warn(
+            plan.differ(
                     "a restart is pending for %s; \"matriarchctl restart --rolling --pending\" applies it",
                     String.join(", ", pending));
         }

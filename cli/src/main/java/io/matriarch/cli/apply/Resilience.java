@@ -2,8 +2,6 @@ package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.ConfigFile;
-import io.matriarch.engine.model.Settings;
-import io.matriarch.engine.rest.ClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,15 +18,7 @@ record Resilience(List<ConfigFile> nodes, int voters, boolean strict) {
     /** One warning for each loss that the cluster survives now, and would not after the run. */
     static List<String> warnings(Facts facts) {
         ClusterSpec cluster = facts.files().cluster();
-        boolean strict =
-                facts.cluster()
-                        .view()
-                        .map(ClusterSettings::of)
-                        .filter(
-                                it ->
-                                        it.synchronousMode() != Settings.SynchronousMode.OFF
-                                                && it.synchronous().strict())
-                        .isPresent();
+        boolean strict = facts.isStrict();
         List<ConfigFile> wanted = cluster.nodes().stream().map(facts::wanted).toList();
         List<ConfigFile> installed =
                 Stream.concat(

@@ -49,6 +49,7 @@ record StepRunner(
         Facts facts,
         ClusterClient client) {
     private static final String PAUSE_MARKER = ".paused-by-apply";
+    private static final String PARAMETERS_MARKER = ".parameters-due";
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     /** A standby needs a moment to replay a new password. */
@@ -125,13 +126,27 @@ record StepRunner(
                                                 .isRunning())
                         .map(name -> name + " is not running, or rejects its own daemon");
         Stream<String> rejected =
-                new MemberCheckApi(client.session.api())
-                                .rejectedLogins(
-                                        registered(view).map(ClusterClient::member).toList())
-                                .stream()
-                                .filter(it -> servers.contains(it.server()))
-                                .map(LoginRejection::text);
+                rejectedLogins(view).stream()
+                        .filter(it -> servers.contains(it.server()))
+                        .filter(it -> !it.role().equals(LoginRejection.LOCAL_REPLICATION))
+                        .map(LoginRejection::text);
         return Stream.concat(rejected, stopped).findFirst();
+    }
+
+    /** Waits until all members have responded. */
+    List<LoginRejection> rejectedLogins() throws InterruptedException {
+        List<LoginRejection> rejected = new ArrayList<>();
+        await(
+                view -> {
+                    rejected.addAll(rejectedLogins(view));
+                    return Optional.empty();
+                });
+        return rejected;
+    }
+
+    private List<LoginRejection> rejectedLogins(ClusterView view) {
+        return new MemberCheckApi(client.session.api())
+                .rejectedLogins(registered(view).map(ClusterClient::member).toList());
     }
 
     /** The members of {@code cluster.yml} that are in the DCS, the leader first. */
@@ -185,6 +200,17 @@ record StepRunner(
         for (Identity member : members(nodes)) {
             await(view -> client.send(member, "POST", "/reload", Map.of()));
         }
+        awaitApplied(nodes);
+    }
+
+    /** Installs these files on a running member, and waits until it has reloaded them. */
+    void reloadWith(Node node, ClusterFiles files) throws InterruptedException {
+        upload(node, files, "reload", "");
+        awaitReload(List.of(node));
+    }
+
+    /** Waits until the running members among these have applied their configuration. */
+    void awaitApplied(List<Node> nodes) throws InterruptedException {
         List<Member> members = members(nodes).stream().map(ClusterClient::member).toList();
         List<Member> late =
                 new AppliedConfig(surroundings, client.session)
@@ -251,7 +277,14 @@ record StepRunner(
                 != Verdict.DONE) {
             throw new StepFailure("the rolling restart has not finished");
         }
-        call(facts.nodes(), "unmark", ".parameters-due");
+        call(facts.nodes(), "unmark", PARAMETERS_MARKER);
+    }
+
+    /** So that a repeated run still restarts PostgreSQL, if these parameters need that. */
+    void markRestartDue(List<String> parameters) {
+        if (!parameters.isEmpty()) {
+            call(facts.nodes(), "append", PARAMETERS_MARKER, String.join("\n", parameters));
+        }
     }
 
     /** Asks a member of {@code cluster.yml}, because one that leaves can have an old password. */

@@ -8,9 +8,11 @@ import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.maintenance.Poller;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.engine.config.dynamic.ConfigText;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.spi.DcsException;
@@ -28,7 +30,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Collects the facts for a plan, from all hosts at the same time. Changes nothing. */
-record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String> skipped) {
+record Survey(
+        Surroundings surroundings,
+        Ssh ssh,
+        ClusterDirectory directory,
+        ClusterFiles files,
+        Apply.Options options) {
     /** For an election or a bootstrap that is in progress. */
     private static final Duration SETTLING = Duration.ofSeconds(30);
 
@@ -46,14 +53,24 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String
         List<Node> nodes =
                 AtOnce.ask(
                         files.cluster().nodes().stream()
-                                .filter(node -> !skipped.contains(node.name()))
+                                .filter(node -> !options.skipped().contains(node.name()))
                                 .toList(),
                         this::inspect);
         ClusterFacts cluster = cluster(nodes);
         List<HostFacts> former =
                 AtOnce.ask(formerHosts(nodes, cluster), host -> inspect(host, List.of("", "")));
+        DynamicHistory history = DynamicHistory.read(directory, files.cluster(), nodes);
         Facts facts =
-                new Facts(files, nodes, former, cluster, Optional.empty(), List.of(), List.of());
+                new Facts(
+                        files,
+                        nodes,
+                        former,
+                        cluster,
+                        history,
+                        options.overwriteDynamic(),
+                        Optional.empty(),
+                        List.of(),
+                        List.of());
         List<String> errors = new ArrayList<>();
         Optional<List<String>> stale = Optional.empty();
         try {
@@ -78,29 +95,41 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String
                 && nodes.stream().anyMatch(node -> node.stays() && node.changesDcs())) {
             dcsError(facts.systemId()).ifPresent(errors::add);
         }
-        Facts ofMembers = new Facts(files, nodes, former, cluster, stale, errors, List.of());
+        errors.addAll(dynamicErrors(facts));
+        Facts ofMembers = facts.with(stale, errors);
         return ofMembers.with(AtOnce.ask(SECTIONS, survey -> survey.apply(ssh, ofMembers)));
+    }
+
+    private List<String> dynamicErrors(Facts facts) {
+        Optional<DynamicMerge> merge = facts.merge().filter(it -> !it.writes().isEmpty());
+        if (merge.isEmpty() || facts.cluster().outage().isPresent()) {
+            return List.of();
+        }
+        // The members still have the credentials of the last run.
+        try (ClusterClient client =
+                client(files.current().getOrDefault(ClusterDirectory.CTL_CONFIG, ctlConfig()))) {
+            return new DynamicCheck(ssh, facts, merge.get()).errors(client);
+        }
+    }
+
+    /** The parameters in the format of {@code postgresql.conf}. */
+    static String parameterFile(Map<String, Object> parameters) {
+        StringBuilder file = new StringBuilder();
+        ConfigText.flat(parameters)
+                .forEach(
+                        (name, value) -> {
+                            String text =
+                                    Words.guc(value)
+                                            .replace("\\", "\\\\")
+                                            .replace("'", "''")
+                                            .replace("\n", "\\n");
+                            file.append("%s = '%s'\n".formatted(name, text));
+                        });
+        return file.toString();
     }
 
     private Node inspect(ClusterNode spec) {
         ConfigFile wanted = ConfigFile.of(files.of(spec, ClusterDirectory.MEMBER_CONFIG));
-        StringBuilder parameters = new StringBuilder();
-        wanted.settings()
-                .forEach(
-                        (path, value) -> {
-                            if (path.startsWith(Node.PARAMETERS)) {
-                                String text =
-                                        Words.guc(value)
-                                                .replace("\\", "\\\\")
-                                                .replace("'", "''")
-                                                .replace("\n", "\\n");
-                                parameters.append(
-                                        "%s = '%s'\n"
-                                                .formatted(
-                                                        path.substring(Node.PARAMETERS.length()),
-                                                        text));
-                            }
-                        });
         Function<String, HostFacts> withDataIn =
                 directory ->
                         inspect(
@@ -109,7 +138,10 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files, Set<String
                                         wanted.get("postgresql.bin_dir"),
                                         directory,
                                         Integer.toString(spec.ports().postgres()),
-                                        parameters.toString(),
+                                        parameterFile(
+                                                DynamicSettings.section(
+                                                        wanted.document(),
+                                                        "postgresql.parameters")),
                                         wanted.get("postgresql.pgpass")));
         HostFacts host = withDataIn.apply(wanted.get(DATA_DIR));
         String installed = host.config().get(DATA_DIR);

@@ -50,6 +50,12 @@ final class ApplyCommand extends CtlCommand {
     private boolean allowOutdated;
 
     @Option(
+            names = "--overwrite-dynamic",
+            description =
+                    "Give the cluster exactly the dynamic configuration of cluster.yml. This undoes changes from edit-config.")
+    private boolean overwriteDynamic;
+
+    @Option(
             names = "--new-password",
             paramLabel = "OWNER",
             description = "Generate a new password for the owner of a database. Can be repeated.")
@@ -73,6 +79,7 @@ final class ApplyCommand extends CtlCommand {
                         dryRun,
                         force.given(),
                         arguments.overwrite,
+                        overwriteDynamic,
                         allowOutdated,
                         Set.copyOf(skipped),
                         ssh.values(),

@@ -5,15 +5,15 @@ import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.RetainedConfig;
 import io.matriarch.cli.flow.ConfigDiff;
 import io.matriarch.cli.flow.ConfigPairs;
+import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.maintenance.MemberCheckApi;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.OptionalCluster;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.TextEditor;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.terminal.YamlText;
-import io.matriarch.engine.api.ConfigProblem;
 import io.matriarch.engine.client.NoResponseException;
-import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.codec.InputLimits;
@@ -26,7 +26,6 @@ import io.matriarch.spi.Guard;
 import io.matriarch.spi.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,8 +42,6 @@ import picocli.CommandLine.Option;
 final class EditConfigCommand extends CtlCommand {
     private static final String STDIN = "-";
     private static final String POSTGRESQL = "postgresql";
-    private static final int UNUSABLE = 422;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     @Mixin private OptionalCluster cluster;
     @Mixin private Force force;
@@ -160,16 +157,10 @@ final class EditConfigCommand extends CtlCommand {
             return;
         }
         try {
-            RestResponse answer =
-                    session.api()
-                            .send(
-                                    leader.get(),
-                                    "POST",
-                                    "/config-check",
-                                    Optional.of(after),
-                                    PATIENCE);
-            if (answer.status() == UNUSABLE) {
-                throw new CtlError(problems(answer));
+            List<String> errors =
+                    new MemberCheckApi(session.api()).configErrors(leader.get(), after);
+            if (!errors.isEmpty()) {
+                throw new CtlError(String.join("\n", errors));
             }
         } catch (NoResponseException e) {
             console()
@@ -178,12 +169,6 @@ final class EditConfigCommand extends CtlCommand {
                             "could not check the PostgreSQL parameters on the leader: "
                                     + e.getMessage());
         }
-    }
-
-    private static String problems(RestResponse response) {
-        List<String> all =
-                response.asList(ConfigProblem.class).stream().map(ConfigProblem::problem).toList();
-        return all.isEmpty() ? response.text() : String.join("\n", all);
     }
 
     private Map<String, Object> changed(Map<String, Object> before, String name)
@@ -242,6 +227,17 @@ final class EditConfigCommand extends CtlCommand {
             throw new CtlError("Config modification aborted due to concurrent changes");
         }
         console().line("Configuration changed");
+        options()
+                .configFile()
+                .filter(ClusterDirectory::isGenerated)
+                .ifPresent(
+                        file ->
+                                console()
+                                        .errorLine(
+                                                "Hint: this cluster is generated. Make the same change in %s, or apply shows it as a difference."
+                                                        .formatted(
+                                                                file.resolveSibling(
+                                                                        "cluster.yml"))));
         return Verdict.DONE;
     }
 }

@@ -30,6 +30,10 @@ final class GenerateFilesCommand extends CtlCommand {
         if (!arguments.overwrite && !files.edits().isEmpty()) {
             throw new CtlError(String.join("\n", files.edits()));
         }
+        if (files.changesDynamicSettings()) {
+            warn(
+                    "these files do not change the dynamic configuration of a running cluster; use apply or edit-config for that");
+        }
         directory.update(files);
         files.changed()
                 .keySet()

@@ -121,15 +121,21 @@ public final class ClusterCheck {
                         new ClusterConfigs(cluster).ofNode(member, cluster.configDir()));
         ConfigCheck check =
                 ConfigLoader.check(Optional.empty(), ConfigLoader.inline(text), plugIns);
-        check.problems().forEach(it -> add(it.grade(), it.path(), it.text()));
+        // The daemon's own warning about a dynamic setting advises edit-config.
+        check.problems().stream()
+                .filter(
+                        it ->
+                                it.grade() != Problem.Grade.WARNING
+                                        || !DynamicSettings.isDynamicOnly(it.path()))
+                .forEach(it -> add(it.grade(), it.path(), it.text()));
         check.remarks().forEach(remark -> add(Problem.Grade.WARNING, "", remark));
         for (String path : NewClusterSettings.dynamicOnly()) {
-            if (path.startsWith("postgresql.") && check.value(path).isPresent()) {
+            if (check.value(path).isPresent()) {
                 add(
                         Problem.Grade.WARNING,
                         path,
                         path
-                                + " is a dynamic setting, and is ignored here; set it with edit-config, or in bootstrap.dcs before the first start");
+                                + " is a dynamic setting, and is ignored here; set it only once, in the settings of all members");
             }
         }
         for (String section : List.of("restapi", "postgresql")) {
@@ -157,7 +163,15 @@ public final class ClusterCheck {
     }
 
     private void add(Problem.Grade grade, String path, String text) {
+        String moved = path.replace(DynamicSettings.PREFIX, "");
+        boolean wasMoved =
+                NewClusterSettings.valueAt(cluster.settings(), path).isEmpty()
+                        && DynamicSettings.isDynamicOnly(moved);
         problems.add(
-                new Problem(grade, path, text.replaceAll(GENERATED_PLACE, ""), places.apply(path)));
+                new Problem(
+                        grade,
+                        path,
+                        text.replaceAll(GENERATED_PLACE, ""),
+                        places.apply(wasMoved ? moved : path)));
     }
 }

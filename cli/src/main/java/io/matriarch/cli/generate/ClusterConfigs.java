@@ -54,7 +54,7 @@ public record ClusterConfigs(ClusterSpec cluster) {
         config.put("postgresql", postgresql(node, ca, pem));
         return Stream.concat(
                         cluster.sections().stream().map(it -> it.settings(cluster, node)),
-                        Stream.of(cluster.settings(), node.settings()))
+                        Stream.of(DynamicSettings.moved(cluster.settings()), node.settings()))
                 .reduce(config, DynamicConfig::patch);
     }
 

@@ -55,6 +55,14 @@ public final class ClusterDirectory {
         return directory;
     }
 
+    /**
+     * Whether this configuration file of matriarchctl is in the directory of a generated cluster.
+     */
+    public static boolean isGenerated(Path ctlConfig) {
+        return ctlConfig.endsWith(CTL_CONFIG)
+                && Files.exists(ctlConfig.resolveSibling(ClusterSpecFile.NAME));
+    }
+
     /** When the new certificates expire. */
     public Instant expiry() {
         return expiry;
@@ -145,6 +153,18 @@ public final class ClusterDirectory {
     /** Writes a result of {@code apply}, which does not follow from {@code cluster.yml} alone. */
     public void record(String name, String text) {
         write(Map.of(name, text));
+    }
+
+    /** The text that {@link #record} has written, if the file exists. */
+    public Optional<String> recorded(String name) {
+        Path file = directory.resolve(name);
+        try {
+            return Files.exists(file)
+                    ? Optional.of(EncodedText.readLimited(file))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw failure("read " + name, e);
+        }
     }
 
     /** Keeps a copy that the operator has made, and a directory with other files. */

@@ -1,5 +1,6 @@
 package io.matriarch.cli.generate;
 
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,17 @@ public record ClusterFiles(
         return contents.get(path(node, name));
     }
 
+    /** These files, with more settings in one node's configuration. */
+    public ClusterFiles with(ClusterNode node, Map<String, Object> settings) {
+        Map<String, Object> config =
+                ConfigFile.of(of(node, ClusterDirectory.MEMBER_CONFIG)).document();
+        Map<String, String> changed = new LinkedHashMap<>(contents);
+        changed.put(
+                path(node, ClusterDirectory.MEMBER_CONFIG),
+                ConfigFile.generate(DynamicConfig.patch(config, settings)));
+        return new ClusterFiles(cluster, changed, current, signer, caStep);
+    }
+
     /** The password of a database's owner. */
     public String passwordOf(String owner) {
         return PasswordFile.password(owner, contents.get(PasswordFile.name(owner)));
@@ -45,6 +57,21 @@ public record ClusterFiles(
         Map<String, String> changed = new LinkedHashMap<>(contents);
         changed.entrySet().removeAll(current.entrySet());
         return changed;
+    }
+
+    /** Whether a member's file on disk has other values in {@code bootstrap.dcs}. */
+    public boolean changesDynamicSettings() {
+        return changed().keySet().stream()
+                .filter(
+                        name ->
+                                name.endsWith(ClusterDirectory.MEMBER_CONFIG)
+                                        && current.containsKey(name))
+                .flatMap(
+                        name ->
+                                ConfigFile.of(current.get(name))
+                                        .changesTo(ConfigFile.of(contents.get(name)))
+                                        .stream())
+                .anyMatch(path -> path.startsWith(DynamicSettings.PREFIX));
     }
 
     /** Describes each file on disk in which an edited setting would be lost. */

@@ -4,11 +4,10 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.config.dynamic.ConfigText;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -17,17 +16,12 @@ import java.util.zip.CRC32;
  * A generated YAML file. Its first line has a checksum, which tells a manual edit from a change of
  * {@code cluster.yml}.
  *
- * @param settings by their dotted paths; empty if the text is not a YAML mapping
- * @param masked the same without secrets
+ * @param document empty if the text is not a YAML mapping
+ * @param settings the same by their dotted paths
  */
-public record ConfigFile(String text, Map<String, Object> settings, Map<String, Object> masked) {
+public record ConfigFile(String text, Map<String, Object> document, Map<String, Object> settings) {
     private static final String HEADER =
             "# Generated from cluster.yml; make changes there. Checksum: ";
-    private static final Pattern SECRET_PATH = Pattern.compile("(?i).*(password|secret|token|key)");
-
-    /** In a pg_hba rule or a command, such as {@code ldapbindpasswd=}. */
-    private static final Pattern SECRET_OPTION =
-            Pattern.compile("(?i)((?:pass|secret|token|key)\\w{0,20}=)(\"[^\"]*\"|'[^']*'|\\S+)");
 
     static String generate(Map<String, Object> document) {
         return withHeader(ClusterConfigs.text(document));
@@ -46,8 +40,7 @@ public record ConfigFile(String text, Map<String, Object> settings, Map<String, 
     public static ConfigFile of(String text) {
         try {
             Map<String, Object> document = YamlText.parseMapping(text, "the file");
-            return new ConfigFile(
-                    text, ConfigText.flat(document), ConfigText.flat(ConfigText.shown(document)));
+            return new ConfigFile(text, document, ConfigText.flat(document));
         } catch (CtlError e) {
             // Callers report a file without settings. The parser's message can quote a password.
             return new ConfigFile(text, Map.of(), Map.of());
@@ -81,39 +74,25 @@ public record ConfigFile(String text, Map<String, Object> settings, Map<String, 
     /** One line for each setting that differs, without secrets. */
     public List<String> differenceTo(ConfigFile next) {
         return changesTo(next).stream()
-                .map(
-                        path ->
-                                "%s: %s -> %s"
-                                        .formatted(path, show(path, next), next.show(path, this)))
+                .map(path -> SettingText.change(path, value(path), next.value(path)))
                 .toList();
     }
 
     /** One line for each setting, without secrets. */
     public String listing() {
-        ConfigFile empty = new ConfigFile("", Map.of(), Map.of());
-        return changesTo(empty).stream()
-                .map(path -> path + ": " + show(path, empty) + "\n")
+        return settings.keySet().stream()
+                .sorted()
+                .map(
+                        path ->
+                                path
+                                        + ": "
+                                        + SettingText.of(path, value(path), Optional.empty())
+                                        + "\n")
                 .collect(Collectors.joining());
     }
 
-    /** Of a list, only the items that the other file lacks, unless just their order differs. */
-    private String show(String path, ConfigFile other) {
-        if (!settings.containsKey(path)) {
-            return "(not set)";
-        }
-        Object value = masked.get(path);
-        if (value instanceof List<?> items
-                && other.masked.get(path) instanceof List<?> others
-                && !new HashSet<>(items).equals(new HashSet<>(others))) {
-            value =
-                    items.stream()
-                            .map(item -> others.contains(item) ? "..." : item)
-                            .distinct()
-                            .toList();
-        }
-        return SECRET_PATH.matcher(path).matches() || value == null
-                ? "******"
-                : SECRET_OPTION.matcher(value.toString()).replaceAll("$1******");
+    private Optional<Object> value(String path) {
+        return Optional.ofNullable(settings.get(path));
     }
 
     /**

@@ -15,16 +15,30 @@ public final class NewClusterSettings {
 
     private NewClusterSettings() {}
 
-    public static Map<String, Object> of(Map<String, Object> written, Consumer<String> notes) {
+    /**
+     * @param moved receives the path of each setting that was put under {@code bootstrap.dcs}
+     */
+    static Map<String, Object> moveDynamic(Map<String, Object> written, Consumer<String> moved) {
         Map<String, Object> settings = written;
         for (String path : dynamicOnly()) {
             Optional<Object> value = valueAt(written, path);
             if (value.isPresent() && valueAt(written, DYNAMIC + path).isEmpty()) {
                 settings = DynamicConfig.patch(settings, nested(path, null));
                 settings = DynamicConfig.patch(settings, nested(DYNAMIC + path, value.get()));
-                notes.accept(path + " is a dynamic setting, so it was put under bootstrap.dcs");
+                moved.accept(path);
             }
         }
+        return settings;
+    }
+
+    public static Map<String, Object> of(Map<String, Object> written, Consumer<String> notes) {
+        Map<String, Object> settings =
+                moveDynamic(
+                        written,
+                        path ->
+                                notes.accept(
+                                        path
+                                                + " is a dynamic setting, so it was put under bootstrap.dcs"));
         if (valueAt(settings, "bootstrap.initdb").orElse(null) instanceof List<?> options) {
             List<Object> all = new ArrayList<>(options);
             boolean otherEncoding =

@@ -2,6 +2,7 @@ package io.matriarch.cli.maintenance;
 
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.api.ConfigProblem;
 import io.matriarch.engine.api.LoginCheckDocument;
 import io.matriarch.engine.api.RestartCheckDocument;
 import io.matriarch.engine.client.MemberApi;
@@ -11,12 +12,15 @@ import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Has members check themselves. Patroni and earlier releases lack these routes, and so pass. */
 public record MemberCheckApi(MemberApi api) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CONFIG_TIMEOUT = Duration.ofSeconds(5);
+    private static final int UNUSABLE = 422;
     private static final Set<Integer> UNKNOWN_ROUTE = Set.of(404, 405, 501);
 
     /** The logins that these members would need after a failover, and that are rejected now. */
@@ -26,6 +30,19 @@ public record MemberCheckApi(MemberApi api) {
                 .flatMap(Optional::stream)
                 .flatMap(document -> document.rejections().stream())
                 .toList();
+    }
+
+    /** Why the member would refuse this dynamic configuration. */
+    public List<String> configErrors(Member member, Map<String, Object> config)
+            throws NoResponseException {
+        RestResponse response =
+                api.send(member, "POST", "/config-check", Optional.of(config), CONFIG_TIMEOUT);
+        if (response.status() != UNUSABLE) {
+            return List.of();
+        }
+        List<String> errors =
+                response.asList(ConfigProblem.class).stream().map(ConfigProblem::problem).toList();
+        return errors.isEmpty() ? List.of(response.text()) : errors;
     }
 
     /** Why the member's PostgreSQL would not start again. */

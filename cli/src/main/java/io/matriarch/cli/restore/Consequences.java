@@ -9,6 +9,7 @@ import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SyncSites;
 import io.matriarch.engine.restore.DataSet;
+import io.matriarch.engine.restore.RebuildSettings;
 import io.matriarch.engine.restore.RestoreOrder;
 import java.util.Map;
 
@@ -40,7 +41,9 @@ record Consequences(
     private void addLosses(Plan plan) {
         if (picture.view().systemId().isEmpty()) {
             plan.note(
-                    "The DCS has no cluster, so the dynamic configuration is taken from the backup.");
+                    RebuildSettings.of(picture.view()).isPresent()
+                            ? "The cluster gets the dynamic configuration that the DCS has, and not that of the backup."
+                            : "The DCS has no cluster, so the dynamic configuration is taken from the backup.");
             plan.note("Commits that were not archived are lost.");
             return;
         }

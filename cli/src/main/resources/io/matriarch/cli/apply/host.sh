@@ -94,7 +94,14 @@ postgres_facts() {
     fi
     "${bin}postgres" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/' | fact version
     other_servers "$2" "$3"
-    printf '%s\n' "$4" >"$work/postgresql.conf"
+    [ ! -e "$2/postgresql.auto.conf" ] || sed -n 's/^\([[:alnum:]_.]*\) *=.*/\L\1/p' "$2/postgresql.auto.conf" | fact altered
+    check_parameters "$1" "$4"
+}
+
+# check_parameters BIN_DIR PARAMETERS
+check_parameters() {
+    bin=${1:+$1/}
+    printf '%s\n' "$2" >"$work/postgresql.conf"
     if ! "${bin}postgres" -C shared_preload_libraries -D "$work" --lc_messages=C >"$work/libraries" 2>"$work/errors"; then
         sed -n 's/ in file ".*//; s/.*LOG:  *\(.*parameter.*\)/postgresql.parameters: \1/p' "$work/errors" | fact error
     elif ! grep -q ^dynamic_library_path "$work/postgresql.conf" && libdir=$("${bin}pg_config" --pkglibdir); then
@@ -283,6 +290,11 @@ retire() {
 mark() {
     (umask 022 && mkdir -p "$target")
     printf %s "$2" >"$target/$1"
+}
+
+# append FILE LINES
+append() {
+    printf '%s\n' "$2" >>"$target/$1"
 }
 
 unmark() {

@@ -7,6 +7,7 @@ import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.generate.Section;
 import io.matriarch.engine.api.SnapshotDocument;
@@ -42,12 +43,13 @@ final class ModelCluster {
     final Map<String, Map<String, String>> hosts = new TreeMap<>();
 
     final Set<String> voters = new TreeSet<>();
-    final Map<String, Object> dynamic = new HashMap<>(Map.of("synchronous_mode", true));
+    final Map<String, Object> dynamic = new HashMap<>();
     Map<String, Object> settings = Map.of();
     List<String> staleRoles = List.of();
     Set<String> skipped = Set.of();
     List<Section> sections = List.of();
     Renewal renewal = Renewal.NONE;
+    boolean overwriteDynamic;
 
     private final ClusterDirectory directory;
     private final Map<String, Object> defaults;
@@ -59,6 +61,7 @@ final class ModelCluster {
         ClusterSpec first =
                 spec(nodes, Map.of("postgresql", Map.of("data_dir", "/data"))).withDefaults(true);
         defaults = first.settings();
+        dynamic.putAll(DynamicSettings.of(first));
         directory.create(first);
         Facts facts = facts(nodes);
         Planner.plan(facts, false).steps.forEach(step -> run(step, facts));
@@ -123,7 +126,15 @@ final class ModelCluster {
         List<HostFacts> former =
                 Survey.formerHosts(wanted, cluster).stream().map(this::host).toList();
         return new Facts(
-                files, wanted, former, cluster, Optional.of(staleRoles), List.of(), List.of());
+                files,
+                wanted,
+                former,
+                cluster,
+                DynamicHistory.read(directory, files.cluster(), wanted),
+                overwriteDynamic,
+                Optional.of(staleRoles),
+                List.of(),
+                List.of());
     }
 
     private ClusterFacts cluster() {
@@ -160,6 +171,16 @@ final class ModelCluster {
                 Optional.of(view), view.members().keySet(), healthy, List.of(), Optional.empty());
     }
 
+    /** A whole run of {@code apply}, which must not be refused. */
+    ApplyPlan apply(String nodes) {
+        Facts facts = facts(nodes);
+        ApplyPlan plan = Planner.plan(facts, false);
+        assertThat(plan.obstacles).isEmpty();
+        plan.steps.forEach(step -> run(step, facts));
+        facts.history().write(directory, facts.mergeWith(new DynamicValues(dynamic)));
+        return plan;
+    }
+
     void run(Step step, Facts facts) {
         if (step instanceof Step.WriteFiles) {
             directory.update(facts.files());
@@ -180,10 +201,18 @@ final class ModelCluster {
                             .map(Identity::name)
                             .filter(name -> !name.equals(from.leader().name()))
                             .findFirst();
+        } else if (step instanceof DynamicSteps.Change change) {
+            dynamic.clear();
+            dynamic.putAll(change.merge().result().document());
+            facts.history().write(directory, change.merge().with(change.merge().result()));
         } else if (step instanceof Step.Wait wait) {
             assertThat(running()).containsAll(wait.nodes().stream().map(Node::identity).toList());
         } else {
-            assertThat(step).isInstanceOf(Step.CheckLogins.class);
+            assertThat(step)
+                    .isInstanceOfAny(
+                            Step.CheckLogins.class,
+                            DynamicSteps.TryRules.class,
+                            Step.RestartPostgres.class);
         }
     }
 

@@ -18,7 +18,11 @@ public final class ClusterSettings {
      * nobody who looks needs more than the rest.
      */
     public static Settings of(ClusterView view) {
-        Map<String, Object> document = view.config().orElseGet(() -> withoutConfigKey(view));
+        return of(view.config().orElseGet(() -> withoutConfigKey(view)));
+    }
+
+    /** Likewise, for a configuration that may not be stored yet. */
+    public static Settings of(Map<String, Object> document) {
         try {
             return DynamicConfig.settings(document).settings();
         } catch (ConfigException e) {

@@ -100,6 +100,9 @@ final class MemberLogins {
     List<LoginRejection> check(Predicate<String> selected) {
         PostgresConfig config = installation.get().config();
         List<LoginRejection> found = new ArrayList<>();
+        if (selected.test(installation.get().memberName())) {
+            checkOwnServer(config).ifPresent(found::add);
+        }
         for (Member server : servers().stream().filter(it -> selected.test(it.name())).toList()) {
             String url = server.connUrl().orElseThrow();
             String role = LoginRejection.REPLICATION;
@@ -130,6 +133,23 @@ final class MemberLogins {
             }
         }
         return found;
+    }
+
+    /** The daemon's open connection hides a lockout until PostgreSQL restarts. */
+    private Optional<LoginRejection> checkOwnServer(PostgresConfig config) {
+        String me = installation.get().memberName();
+        String role = LoginRejection.SUPERUSER;
+        try {
+            Sql.monitor(installation.get().login()).close();
+            role = LoginRejection.LOCAL_REPLICATION;
+            Sql.replication(Addresses.localReplication(config)).close();
+            return Optional.empty();
+        } catch (SQLException e) {
+            log.debug("the {} login to this member failed: {}", role, SqlErrors.text(e));
+            return SqlErrors.loginRejected(e)
+                    ? Optional.of(new LoginRejection(me, me, role, SqlErrors.text(e)))
+                    : Optional.empty();
+        }
     }
 
     /**

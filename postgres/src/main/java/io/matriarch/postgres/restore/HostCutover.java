@@ -3,6 +3,7 @@ package io.matriarch.postgres.restore;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.restore.DataSet;
+import io.matriarch.engine.restore.RebuildSettings;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.conf.ConfigPaths;
 import io.matriarch.postgres.procedure.FileTree;
@@ -128,8 +129,9 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
                 .equals(Optional.of(incoming.programs().systemId(incoming.data())));
     }
 
-    private Map<String, Object> settingsOfIncoming() {
-        return MaintenanceRunCodec.without(DynamicCache.read(incoming.data()));
+    private Map<String, Object> settingsOfIncoming() throws IOException {
+        return RebuildSettings.of(cluster.read())
+                .orElseGet(() -> MaintenanceRunCodec.without(DynamicCache.read(incoming.data())));
     }
 
     /** The member's own server must be stopped. Returns the new timeline. */

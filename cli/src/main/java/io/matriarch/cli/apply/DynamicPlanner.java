@@ -1,0 +1,139 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.generate.SettingText;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.rest.ClusterSettings;
+import io.matriarch.engine.restore.RebuildSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Plans the changes of the dynamic configuration, and shows what stays different. Pure. */
+record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
+    private static final String OPTION = "--overwrite-dynamic";
+
+    /** For a cluster that waits for a restore, which keeps a configuration that the DCS has. */
+    static void planRebuild(Facts facts, ApplyPlan plan) {
+        if (facts.cluster().view().flatMap(RebuildSettings::of).isPresent()
+                || facts.merge().isPresent()) {
+            plan.warn(
+                    "the cluster keeps the dynamic configuration that the DCS has; to change it, run apply after the restore");
+        } else if (facts.history().saved().isEmpty()) {
+            plan.warn(
+                    "this directory has no %s, so the restore takes the dynamic configuration from the backup; afterwards, run apply to see the differences",
+                    DynamicHistory.SAVED_FILE);
+        } else {
+            DynamicMerge merge = facts.mergeWith(facts.history().saved().get());
+            new DynamicPlanner(facts, merge, plan).check();
+            plan.add(new DynamicSteps.StoreSaved(merge.result().document()));
+        }
+    }
+
+    /** Shows the changes and the differences, and refuses what needs a decision. */
+    void check() {
+        for (SettingPath path : merge.writes()) {
+            plan.dynamicChanges.add(
+                    SettingText.change(
+                            path.text(), merge.live().get(path), merge.wanted().get(path)));
+        }
+        for (SettingPath path : merge.conflicts()) {
+            plan.refuse(
+                    "%s, and both have changed since the last run; put the cluster's value into cluster.yml, or use %s",
+                    difference(path), OPTION);
+        }
+        for (SettingPath path : merge.differences()) {
+            plan.differ("%s; %s", difference(path), remedy(path));
+        }
+        if (turnsStrict() && facts.files().cluster().members().size() < 2) {
+            plan.refuse(
+                    "with synchronous_mode_strict and no standby, all commits would wait; add a member");
+        }
+    }
+
+    private String difference(SettingPath path) {
+        Optional<Object> live = merge.live().get(path);
+        Optional<Object> wanted = merge.wanted().get(path);
+        return "%s is %s in the cluster, but %s in cluster.yml"
+                .formatted(
+                        path.text(),
+                        SettingText.of(path.text(), live, wanted),
+                        SettingText.of(path.text(), wanted, live));
+    }
+
+    private String remedy(SettingPath path) {
+        return switch (path.section()) {
+            case DynamicMerge.PAUSE ->
+                    "apply does not change it, so remove it from cluster.yml, or run \"matriarchctl pause\"";
+            case DynamicMerge.STANDBY_CLUSTER ->
+                    "apply does not change it, so correct cluster.yml, or run \"matriarchctl %s\""
+                            .formatted(
+                                    !merge.wanted().document().containsKey(path.section())
+                                            ? "promote-cluster"
+                                            : facts.isStandbyCluster()
+                                                    ? "edit-config"
+                                                    : "demote-cluster");
+            default -> "put the cluster's value into cluster.yml, or use " + OPTION;
+        };
+    }
+
+    private boolean turnsStrict() {
+        return isStrict(merge.result().document()) && !isStrict(merge.live().document());
+    }
+
+    /** Whether commits wait if there is no standby. */
+    static boolean isStrict(Map<String, Object> document) {
+        Settings settings = ClusterSettings.of(document);
+        return settings.synchronousMode() != Settings.SynchronousMode.OFF
+                && settings.synchronous().strict();
+    }
+
+    /**
+     * A change comes before that of the members, because a new member can need a new pg_hba rule.
+     * But strict mode needs a standby, and a leader that has lost its address cannot be checked.
+     */
+    boolean needsHealthyCluster() {
+        return turnsStrict() || facts.leaderHasLostItsAddress();
+    }
+
+    void addSteps() {
+        if (merge.writes().isEmpty()) {
+            return;
+        }
+        facts.trialStandby().ifPresent(this::tryRules);
+        plan.add(new DynamicSteps.Change(merge, parameters(merge.writes())));
+    }
+
+    private void tryRules(Node standby) {
+        List<SettingPath> rules =
+                merge.writes().stream()
+                        .filter(
+                                path ->
+                                        path.isAccessRules()
+                                                && merge.wanted().get(path).isPresent())
+                        .filter(path -> !standby.wanted().settings().containsKey(path.text()))
+                        .toList();
+        if (!rules.isEmpty()) {
+            plan.add(
+                    new DynamicSteps.TryRules(
+                            standby,
+                            new DynamicValues(Map.of()).with(merge.wanted(), rules).document()));
+        }
+    }
+
+    /**
+     * The parameters that can need a restart.
+     *
+     * @param pending those for which one is pending now
+     */
+    Stream<String> restartFor(Set<String> pending) {
+        return Stream.concat(
+                parameters(merge.writes()).stream(),
+                parameters(merge.edits()).stream().filter(pending::contains));
+    }
+
+    private static List<String> parameters(List<SettingPath> paths) {
+        return paths.stream().flatMap(path -> path.parameter().stream()).toList();
+    }
+}

@@ -1,0 +1,74 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.engine.config.declared.Declarations;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds the lines of {@code cluster.yml} that a running cluster ignores or overrides. Pure. */
+record IneffectiveSettings(Facts facts, ApplyPlan plan) {
+    void check() {
+        ClusterSpec cluster = facts.files().cluster();
+        List<Node> members = facts.nodes().stream().filter(it -> !it.spec().witness()).toList();
+        DynamicValues dynamic = new DynamicValues(DynamicSettings.of(cluster));
+        members.forEach(member -> checkMember(member, dynamic));
+        DynamicValues.paths(List.of(dynamic))
+                .forEach(path -> checkOverridden(members, dynamic, path));
+        DynamicValues created = new DynamicValues(facts.history().creation());
+        DynamicValues wanted = new DynamicValues(DynamicHistory.creationIn(cluster));
+        for (SettingPath path : DynamicValues.paths(List.of(created, wanted))) {
+            if (!created.agrees(wanted, path)) {
+                plan.differ(
+                        "bootstrap.%s has changed, but counts only when the database is created; undo that edit",
+                        path.text());
+            }
+        }
+    }
+
+    private void checkMember(Node member, DynamicValues dynamic) {
+        if (!DynamicSettings.section(member.spec().settings(), Declarations.DYNAMIC).isEmpty()) {
+            plan.differ(
+                    "bootstrap.dcs is ignored in the settings of %s; move it to the settings of all members",
+                    member.name());
+        }
+        // The warning about these comes from reading the file.
+        plan.differs |=
+                member.wanted().settings().keySet().stream()
+                        .anyMatch(DynamicSettings::isDynamicOnly);
+        Set<String> parameters =
+                DynamicValues.paths(List.of(dynamic, new DynamicValues(member.wanted().document())))
+                        .stream()
+                        .flatMap(path -> path.parameter().stream())
+                        .collect(Collectors.toSet());
+        member.host()
+                .get(HostFacts.Fact.ALTERED)
+                .lines()
+                .filter(
+                        name ->
+                                parameters.contains(name)
+                                        && !DynamicSettings.isDynamicOnly(Node.PARAMETERS + name))
+                .forEach(
+                        name ->
+                                plan.differ(
+                                        "ALTER SYSTEM overrides %s on %s; run ALTER SYSTEM RESET there",
+                                        name, member.name()));
+    }
+
+    /** One member's own value is an intended exception. */
+    private void checkOverridden(List<Node> members, DynamicValues dynamic, SettingPath path) {
+        if (path.section().equals("postgresql")
+                && !DynamicSettings.isDynamicOnly(path.text())
+                && members.stream()
+                        .map(member -> new DynamicValues(member.wanted().document()))
+                        .allMatch(
+                                local ->
+                                        local.get(path).isPresent()
+                                                && !local.agrees(dynamic, path))) {
+            plan.differ(
+                    "bootstrap.dcs.%1$s has no effect, because %1$s overrides it on all members; remove one of them",
+                    path.text());
+        }
+    }
+}
