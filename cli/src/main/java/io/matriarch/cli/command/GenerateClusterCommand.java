@@ -5,6 +5,7 @@ import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Databases;
+import io.matriarch.cli.generate.MisplacedKeys;
 import io.matriarch.cli.generate.NewClusterSettings;
 import io.matriarch.cli.generate.PostgresPaths;
 import io.matriarch.cli.generate.Section;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -143,8 +145,9 @@ final class GenerateClusterCommand extends CtlCommand {
         ClusterSpec cluster =
                 cluster(dcs.values(), NewClusterSettings.of(settings.values(), this::warn));
         Places places = dcs.places().with(settings.places().byPath());
+        UnaryOperator<String> placeOf = key -> places.byPath().getOrDefault(key, "");
         ClusterCheck.report(
-                ClusterCheck.problems(cluster, key -> places.byPath().getOrDefault(key, "")),
+                MisplacedKeys.withHints(ClusterCheck.problems(cluster, placeOf), cluster, placeOf),
                 Set.of(Problem.Grade.ERROR),
                 this::warn);
         if (cluster.usesRaft() && cluster.nodes().size() == 2) {

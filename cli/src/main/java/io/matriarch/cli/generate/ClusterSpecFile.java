@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The format of {@code cluster.yml}, which operators edit. */
 final class ClusterSpecFile {
@@ -37,6 +38,19 @@ final class ClusterSpecFile {
                             SshOptions::read,
                             VirtualIp.KEY,
                             VirtualIp::read));
+
+    /** The keys of the top level. */
+    static final List<String> KEYS =
+            Stream.concat(
+                            Stream.of(
+                                    "cluster",
+                                    "members",
+                                    "client_hosts",
+                                    "config_dir",
+                                    "dcs",
+                                    "settings"),
+                            SECTIONS.keySet().stream())
+                    .toList();
 
     private final Places places;
     private final List<Problem> problems = new ArrayList<>();
@@ -85,7 +99,9 @@ final class ClusterSpecFile {
         SettingsFile file = SettingsFile.read(path, warnings, ClusterSpecFile::isEssential);
         ClusterSpecFile reader = new ClusterSpecFile(file.places());
         ClusterSpec cluster = reader.cluster(file.values());
-        reader.problems.addAll(ClusterCheck.problems(cluster, reader::placeOfSetting));
+        List<Problem> ofSettings = ClusterCheck.problems(cluster, reader::placeOfSetting);
+        reader.problems.addAll(
+                MisplacedKeys.withHints(ofSettings, cluster, reader::placeOfSetting));
         ClusterCheck.report(reader.problems, refused, warnings);
         return cluster;
     }
@@ -108,9 +124,7 @@ final class ClusterSpecFile {
     private ClusterSpec cluster(Map<String, Object> document) {
         SpecMapping fields =
                 new SpecMapping(places, problems, "", "", document)
-                        .allowing(
-                                "cluster members client_hosts config_dir dcs settings "
-                                        + String.join(" ", SECTIONS.keySet()));
+                        .allowing(String.join(" ", KEYS));
         List<?> members = fields.required("members", List.class);
         List<?> clientHosts = fields.optional("client_hosts", List.class).orElse(List.of());
         return new ClusterSpec(

@@ -50,7 +50,8 @@ record SpecMapping(
         for (String key : values.keySet()) {
             if (!known.contains(key)) {
                 String hint =
-                        Suggestion.of(key, known)
+                        MisplacedKeys.hintFor(key)
+                                .or(() -> Suggestion.of(key, known))
                                 .orElse(
                                         known.contains("settings")
                                                 ? " A member's configuration belongs under \"settings\"."
@@ -74,7 +75,8 @@ record SpecMapping(
     }
 
     <T> T required(String key, Class<T> type) {
-        return optional(key, type).orElseThrow(() -> error(key, "is missing"));
+        String hint = prefix.isEmpty() ? MisplacedKeys.hintForMissing(key, places) : "";
+        return optional(key, type).orElseThrow(() -> error(key, "is missing" + hint));
     }
 
     /** Also lists the unknown keys, because one of them can be this key with a typo. */

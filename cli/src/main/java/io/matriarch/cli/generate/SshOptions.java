@@ -20,7 +20,10 @@ public record SshOptions(Map<String, Object> values) implements Section {
                             || value instanceof List) {
                         throw file.error(
                                 "ssh." + name,
-                                "must be an option of ssh with one value, such as \"user: deploy\"");
+                                "must be an option of ssh with one value, such as \"user: deploy\""
+                                        + MisplacedKeys.hintFor(name)
+                                                .map(hint -> "." + hint)
+                                                .orElse(""));
                     }
                 });
         return new SshOptions(values);
