@@ -59,20 +59,20 @@ class ClusterSourceTest {
             delimiter = '|',
             textBlock =
                     """
-            client_hosts    | client_host          | Did you mean 'client_hosts'?
-            witness:        | witnes:              | Did you mean 'witness'?
+            config_dir:     | 'client_host: [db]~$0' | Did you mean 'client_hosts'?
+            host: h2        | '$0~  witnes: true'  | Did you mean 'witness'?
             host: h2        | hots: h2             | "host" of member b is missing
-            rest_port: 8008 | rest_port: web       | must be a number
+            host: h2        | '$0~  rest_port: web' | must be a number
             basebackup:     | basebakup:           | did you mean basebackup?
             password: .*    | password: #s3cret    | in quotes
             password: .*    | password: *s3cret    | in quotes
             password: .*    | password: !s3cret    | in quotes
             password: .*    | password: [s3cret]   | password
-            - host: h2      | '  host: h2'         | which would drop the member a; begin each entry
+            - name: b       | '  name: b'          | which would drop the member a; begin each entry
             """)
     void aMistakeIsNamed(String from, String to, String message) throws IOException {
         create("{}");
-        edit(text -> text.replaceFirst(from, to));
+        edit(text -> text.replaceFirst(from, to.replace('~', '\n')));
         CtlRun.Result result = run("files");
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.err()).contains(message, "cluster.yml").doesNotContain("s3cret");
@@ -118,8 +118,8 @@ class ClusterSourceTest {
                         text.replaceFirst("password: .*", "password: s3cret #123")
                                 .replaceFirst(
                                         "(password: [0-9a-f]{48})", "password: 'quoted' # rotated")
-                                .replace("  name: a\n", "  name: a\n  site: East\n")
-                                .replaceAll("(  name: [bc]\n)", "$1  site: east\n"));
+                                .replace("- name: a\n", "- name: a\n  site: East\n")
+                                .replaceAll("(- name: [bc]\n)", "$1  site: east\n"));
         CtlRun.Result result = run("files");
         assertThat(result.code()).as(result.err()).isZero();
         assertThat(result.err())

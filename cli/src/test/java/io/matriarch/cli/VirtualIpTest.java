@@ -85,7 +85,7 @@ class VirtualIpTest {
             virtual_ip: .*      | virtual_ip: 10.0.0.1    | is the address of a
             virtual_ip: .*      | virtual_ip: fd00:0::2   | is the address of b
             virtual_ip:         | virtual-ip:             | Did you mean 'virtual_ip'?
-            postgres_port: 5432 | postgres_port: 5433     | the same postgres_port
+            host: h3            | '$0~  postgres_port: 5433' | the same postgres_port
             host: h3            | 'host: h3~  settings: {postgresql: {listen: "h3:5432"}}'   | PostgreSQL on c must listen on all
             host: h3            | 'host: h3~  settings: {postgresql: {listen: "[::]:5432"}}' | PostgreSQL on c must listen on all
             host: h3            | 'host: h3~  settings: {postgresql: {virtual_ip: h3}}'      | without a prefix length

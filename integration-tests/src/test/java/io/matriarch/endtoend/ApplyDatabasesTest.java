@@ -87,7 +87,7 @@ class ApplyDatabasesTest extends ApplyFixture {
         assertThat(hosts.admin("echo '*:*:*:legacy:old' >demo/legacy.pgpass; " + APPLY))
                 .contains("Nothing to do")
                 .doesNotContain("not verified");
-        hosts.edit(text -> text.replaceFirst("(?s)databases:.*", ""));
+        hosts.edit(text -> text.replaceFirst("(?m)^databases:\n([- ] .*\n)+", ""));
         assertThat(hosts.admin(APPLY)).contains("Nothing to do");
         awaitCommits();
     }

@@ -151,9 +151,6 @@ class ApplyMembersTest extends ApplyFixture {
     }
 
     private void remove(String name) throws Exception {
-        hosts.edit(
-                text ->
-                        text.replaceFirst(
-                                "- (\\{|host: .*\n  )name: " + name + ".*\n(  .*\n)*", ""));
+        hosts.edit(text -> text.replaceFirst("- \\{?name: " + name + ".*\n(  .*\n)*", ""));
     }
 }

@@ -101,7 +101,7 @@ class ApplySettingsTest extends ApplyFixture {
 
     /** Also, the SSH connection is lost at the prompt, and new ones are refused for a while. */
     private void keepsAPauseThatBeganAtThePrompt() throws Exception {
-        hosts.edit(text -> text.replaceAll("  name: node.\n", "$0  site: east\n"));
+        hosts.edit(text -> text.replaceAll("- name: node.\n", "$0  site: east\n"));
         String output =
                 hosts.admin(
                         """

@@ -35,6 +35,7 @@ public record ClusterNode(
 
     /** The ports that a node listens on. */
     public record Ports(int postgres, int rest, int raft) {
+        /** {@code cluster.yml} omits these ports, so they must never change. */
         public static final Ports DEFAULT = new Ports(5432, 8008, 2222);
 
         public Ports {

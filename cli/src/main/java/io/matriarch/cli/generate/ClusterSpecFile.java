@@ -1,30 +1,21 @@
 package io.matriarch.cli.generate;
 
-import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.config.value.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The format of {@code cluster.yml}, which operators edit. */
 final class ClusterSpecFile {
     static final String NAME = "cluster.yml";
-
-    private static final String HEADER =
-            """
-            # The source of the members' files. After a change, run "matriarchctl apply" on this directory.
-            # "bootstrap" counts only for the first start. After that, use "matriarchctl edit-config".
-            """;
 
     /** Reads each optional section from the top level of the file, by its key. */
     private static final Map<String, Function<SpecMapping, Section>> SECTIONS =
@@ -60,36 +51,7 @@ final class ClusterSpecFile {
     }
 
     static String text(ClusterSpec cluster) {
-        return HEADER
-                + YamlText.block(
-                        Map.of(
-                                "cluster", cluster.name(),
-                                "members",
-                                        cluster.nodes().stream()
-                                                .map(ClusterSpecFile::document)
-                                                .toList(),
-                                "client_hosts", cluster.clientHosts(),
-                                "config_dir", cluster.configDir().toString(),
-                                "dcs", cluster.dcs(),
-                                "settings", cluster.settings()))
-                + cluster.sections().stream()
-                        .map(section -> YamlText.block(section.document()))
-                        .collect(Collectors.joining());
-    }
-
-    private static Map<String, Object> document(ClusterNode node) {
-        Map<String, Object> document = new HashMap<>();
-        document.put("name", node.name());
-        document.put("host", node.host());
-        node.site().ifPresent(site -> document.put("site", site));
-        document.put("witness", node.witness());
-        document.put("postgres_port", node.ports().postgres());
-        document.put("rest_port", node.ports().rest());
-        document.put("raft_port", node.ports().raft());
-        if (!node.settings().isEmpty()) {
-            document.put("settings", node.settings());
-        }
-        return document;
+        return ClusterSpecText.of(cluster);
     }
 
     /**

@@ -100,11 +100,13 @@ public record Databases(List<Database> entries, Set<String> renewed, Set<String>
 
     @Override
     public Map<String, Object> document() {
-        return Map.of(
-                "databases",
-                entries.stream()
-                        .map(it -> Map.of("name", it.name(), "owner", it.owner()))
-                        .toList());
+        return Map.of("databases", entries.stream().map(Databases::item).toList());
+    }
+
+    private static Object item(Database database) {
+        return database.owner().equals(database.name())
+                ? database.name()
+                : Map.of("name", database.name(), "owner", database.owner());
     }
 
     @Override

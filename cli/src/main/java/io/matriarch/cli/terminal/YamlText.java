@@ -1,6 +1,7 @@
 package io.matriarch.cli.terminal;
 
 import io.matriarch.engine.config.value.YamlLimits;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,10 +20,18 @@ public final class YamlText {
 
     /** Block style, ending with a line end. */
     public static String block(Object value) {
+        return block(value, List.of());
+    }
+
+    /** Block style, in which each mapping begins with these keys, in this order. */
+    public static String block(Object value, List<String> firstKeys) {
         DumperOptions options = options();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         options.setWidth(WIDTH);
-        return dump(value, options);
+        Comparator<String> order =
+                Comparator.comparingInt(
+                        key -> firstKeys.contains(key) ? firstKeys.indexOf(key) : firstKeys.size());
+        return dump(sorted(value, order.thenComparing(Comparator.naturalOrder())), options);
     }
 
     /** One line, without a line end: a fold inside it would break a row of a table. */
@@ -31,7 +40,7 @@ public final class YamlText {
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.FLOW);
         options.setWidth(Integer.MAX_VALUE);
         options.setSplitLines(false);
-        return dump(value, options).strip();
+        return dump(sorted(value, Comparator.naturalOrder()), options).strip();
     }
 
     /**
@@ -75,19 +84,19 @@ public final class YamlText {
 
     private static String dump(Object value, DumperOptions options) {
         return new Yaml(new SafeConstructor(new LoaderOptions()), new Representer(options), options)
-                .dump(sorted(value));
+                .dump(value);
     }
 
     /** A copy with sorted keys; copies also keep the dumper from printing anchors. */
-    private static Object sorted(Object value) {
+    private static Object sorted(Object value, Comparator<String> order) {
         if (value instanceof Map<?, ?> map) {
-            Map<String, Object> copy = new TreeMap<>();
-            map.forEach((key, item) -> copy.put(String.valueOf(key), sorted(item)));
+            Map<String, Object> copy = new TreeMap<>(order);
+            map.forEach((key, item) -> copy.put(String.valueOf(key), sorted(item, order)));
             return copy;
         }
         if (value instanceof List<?> list) {
             return list.stream()
-                    .map(YamlText::sorted)
+                    .map(item -> sorted(item, order))
                     .collect(java.util.stream.Collectors.toList());
         }
         return value;
