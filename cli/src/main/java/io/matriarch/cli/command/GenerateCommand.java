@@ -13,6 +13,7 @@ import io.matriarch.cli.generate.NginxFile;
 import io.matriarch.cli.generate.Part;
 import io.matriarch.cli.generate.PgbouncerFile;
 import io.matriarch.cli.generate.PgpoolFile;
+import io.matriarch.cli.generate.PoolerCertificate;
 import io.matriarch.cli.generate.PrimaryFollower;
 import io.matriarch.cli.generate.Routing;
 import io.matriarch.cli.generate.RoutingPorts;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -160,6 +162,8 @@ final class GenerateCommand extends CtlCommand {
                     "For systemd: keep the user, environment, limits and dependencies of this unit, such as Patroni's.")
     private Optional<Path> formerUnit = Optional.empty();
 
+    @Mixin private PoolerTlsOptions tls;
+
     @Spec private CommandSpec spec;
 
     @Override
@@ -176,6 +180,7 @@ final class GenerateCommand extends CtlCommand {
                         objection -> {
                             throw wrong(objection);
                         });
+        tls.check(part, spec.commandLine());
         String text =
                 switch (part) {
                     case CONFIG -> config(routing);
@@ -233,17 +238,37 @@ final class GenerateCommand extends CtlCommand {
                                     ports(PGBOUNCER).writes(),
                                     Optional.ofNullable(user),
                                     direct,
-                                    Optional.ofNullable(adminUser))
+                                    Optional.ofNullable(adminUser),
+                                    certificate(routing))
                             .text();
             case PGPOOL -> {
                 if (user != null) {
                     throw wrong("--user applies to pgpool only with --part accounts");
                 }
-                yield new PgpoolFile(name(), ports(PGPOOL).writes()).text();
+                yield new PgpoolFile(name(), ports(PGPOOL).writes(), certificate(routing)).text();
             }
             case KEEPALIVED -> keepalived();
             case SYSTEMD -> unit();
         };
+    }
+
+    private Optional<PoolerCertificate> certificate(Routing pooler) {
+        return tls.certificate(pooler, clusterConfig(), console());
+    }
+
+    /** Empty if the configuration is that of another cluster. */
+    private Map<String, Object> clusterConfig() {
+        try {
+            Map<String, Object> config =
+                    ConfigLoader.document(
+                            surroundings().sessions().file(options()),
+                            surroundings().environment());
+            Object scope = config.get("scope");
+            return scope == null || scope.toString().equals(name()) ? config : Map.of();
+        } catch (ConfigException e) {
+            // There is none. An invalid one was refused when the cluster's name was read.
+            return Map.of();
+        }
     }
 
     private String callback(Routing routing) {

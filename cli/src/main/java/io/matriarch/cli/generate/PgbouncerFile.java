@@ -11,9 +11,15 @@ import java.util.Optional;
  * @param user the account that looks up the passwords of all others
  * @param direct led to the primary by {@link PrimaryFollower}, else by HAProxy
  * @param admin the user with which the daemons pause PgBouncer
+ * @param certificate with which it offers TLS to clients
  */
 public record PgbouncerFile(
-        String cluster, int port, Optional<String> user, boolean direct, Optional<String> admin) {
+        String cluster,
+        int port,
+        Optional<String> user,
+        boolean direct,
+        Optional<String> admin,
+        Optional<PoolerCertificate> certificate) {
     private static final String MARKER =
             """
             ; The daemons test this route before they resume clients, and record their pause on this entry.
@@ -84,6 +90,15 @@ public record PgbouncerFile(
             auth_user = %s
             """;
 
+    private static final String CLIENT_TLS =
+            """
+
+            ; TLS for clients. "require" rejects clients without TLS. Reload PgBouncer when the certificate is renewed.
+            client_tls_sslmode = prefer
+            client_tls_cert_file = %s
+            client_tls_key_file = %s
+            """;
+
     public String text() {
         String databases =
                 direct
@@ -93,7 +108,9 @@ public record PgbouncerFile(
                                 + (admin.isPresent() ? MARKER : "");
         String lookedUp = user.map(PgbouncerFile::checked).map(LOOKED_UP::formatted).orElse("");
         String admins = admin.map(PgbouncerFile::listItem).map(ADMIN::formatted).orElse("");
-        return databases + SETTINGS.formatted(port, port, lookedUp + admins);
+        String tls =
+                certificate.map(it -> CLIENT_TLS.formatted(it.file(), it.keyFile())).orElse("");
+        return databases + SETTINGS.formatted(port, port, lookedUp + admins) + tls;
     }
 
     private static String listItem(String user) {

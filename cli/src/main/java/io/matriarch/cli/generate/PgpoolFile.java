@@ -1,13 +1,16 @@
 package io.matriarch.cli.generate;
 
+import java.util.Optional;
+
 /**
  * The configuration of Pgpool-II. It sees two servers, which are the two ports of HAProxy, and
  * never decides who is primary.
  *
  * @param cluster its name
  * @param port where clients connect to
+ * @param certificate with which it offers TLS to clients
  */
-public record PgpoolFile(String cluster, int port) {
+public record PgpoolFile(String cluster, int port, Optional<PoolerCertificate> certificate) {
     private static final String TEXT =
             """
             # Pgpool-II for the PostgreSQL cluster %s. It connects through HAProxy ("matriarchctl generate haproxy"),
@@ -42,7 +45,17 @@ public record PgpoolFile(String cluster, int port) {
             pool_passwd = 'pool_passwd'
             """;
 
+    private static final String TLS =
+            """
+
+            # TLS for clients, and for the connections to PostgreSQL. Restart Pgpool-II when the certificate is renewed.
+            ssl = on
+            ssl_cert = '%s'
+            ssl_key = '%s'
+            """;
+
     public String text() {
-        return TEXT.formatted(Comments.word(cluster), port);
+        return TEXT.formatted(Comments.word(cluster), port)
+                + certificate.map(it -> TLS.formatted(it.file(), it.keyFile())).orElse("");
     }
 }

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
  */
 public enum Routing {
     HAPROXY("--port", "--fast-checks"),
-    PGBOUNCER("--port", "--user", "--part", "--direct", "--admin-user"),
+    PGBOUNCER("--port", "--user", "--part", "--direct", "--admin-user", "--tls-cert", "--tls-key"),
     KEEPALIVED("--member", "--address", "--interface"),
     NGINX("--port", "--part"),
-    PGPOOL("--port", "--user", "--part"),
+    PGPOOL("--port", "--user", "--part", "--tls-cert", "--tls-key"),
     SYSTEMD("--user", "--from");
 
     public static final String WORDS = "haproxy|pgbouncer|keepalived|nginx|pgpool|systemd";

@@ -1,0 +1,106 @@
+package io.matriarch.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A generated pooler offers TLS to the clients of a cluster that has TLS, or there is a warning.
+ */
+class PoolerTlsTest {
+    @TempDir private Path directory;
+
+    @Test
+    void onAMemberItUsesTheCertificateOfPostgresql() throws IOException {
+        String member = "-c " + cluster().resolve("a/matriarch.yml");
+        assertThat(run(member + " generate pgbouncer").out())
+                .contains(
+                        "\nclient_tls_sslmode = prefer\n",
+                        "\nclient_tls_cert_file = /etc/matriarch/member.pem\n",
+                        "\nclient_tls_key_file = /etc/matriarch/member.pem\n");
+        assertThat(run(member + " generate pgpool").out())
+                .contains(
+                        "\nssl = on\n",
+                        "\nssl_cert = '/etc/matriarch/member.pem'\n",
+                        "\nssl_key = '/etc/matriarch/member.pem'\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pgbouncer", "pgpool"})
+    void onAnotherHostItNeedsTheOption(String program) throws IOException {
+        String command = "-c " + cluster().resolve("matriarchctl.yml") + " generate " + program;
+        CtlRun.Result without = run(command);
+        assertThat(without.out()).isEqualTo(run("generate " + program).out());
+        assertThat(without.err()).startsWith("Warning").contains("--tls-cert");
+
+        CtlRun.Result with = run(command + " --tls-cert /tls/a.crt --tls-key /tls/a.key");
+        assertThat(with.out()).containsPattern("cert.*/tls/a.crt.*\n.*key.*/tls/a.key");
+        assertThat(with.err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "postgresql: {parameters: {ssl: on}}",
+                "postgresql: {parameters: {ssl: on, ssl_cert_file: a.crt, ssl_key_file: a.key}}",
+                "postgresql: {parameters: {ssl: on, ssl_cert_file: /a, ssl_key_file: /a, ssl_passphrase_command: x}}",
+                "bootstrap: {dcs: {postgresql: {parameters: {ssl: 'on'}}}}",
+                "ctl: {members: ['https://h1:8008']}"
+            })
+    void aCertificateThatItCannotUseGetsAWarning(String config) throws IOException {
+        CtlRun.Result result = withConfig("scope: demo\n" + config);
+        assertThat(result.out()).doesNotContain("client_tls");
+        assertThat(result.err()).contains("--tls-cert");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "scope: demo",
+                "{scope: demo, postgresql: {parameters: {ssl: off, ssl_cert_file: /a, ssl_key_file: /a}}}",
+                "{scope: other, postgresql: {parameters: {ssl: on, ssl_cert_file: /a, ssl_key_file: /a}}}"
+            })
+    void aClusterWithoutTlsGetsNeither(String config) throws IOException {
+        CtlRun.Result result = withConfig(config);
+        assertThat(result.out()).doesNotContain("client_tls");
+        assertThat(result.err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pgbouncer --tls-key /a.key",
+                "pgbouncer --tls-cert a.crt",
+                "pgpool --tls-cert /it's.crt",
+                "pgbouncer --part callback --tls-cert /a.crt",
+                "haproxy --tls-cert /a.crt"
+            })
+    void refusesAnOptionThatWouldNotWork(String arguments) throws IOException {
+        CtlRun.Result result = run("generate " + arguments);
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err()).contains("--tls-").doesNotContain("No such option");
+    }
+
+    private CtlRun.Result withConfig(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("config.yml"), text);
+        return run("-c " + file + " generate pgbouncer demo");
+    }
+
+    private Path cluster() throws IOException {
+        Path path = directory.resolve("demo");
+        assertThat(run("generate cluster demo a=h1 --bin-dir /bin -o " + path).code()).isZero();
+        return path;
+    }
+
+    private static CtlRun.Result run(String arguments) throws IOException {
+        try (CtlRun ctl = new CtlRun()) {
+            return ctl.run("", arguments.split(" "));
+        }
+    }
+}
