@@ -6,10 +6,10 @@ import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.value.Words;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** A node of {@code cluster.yml}: the files that it should have, and what its host has. */
@@ -99,26 +99,17 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
         return changes().stream().anyMatch(path -> path.startsWith(files.cluster().dcs() + "."));
     }
 
-    /** A witness cannot reload, and a member reads these settings only at its start. */
+    /** A witness cannot reload. The DCS section of a plug-in is not among the declarations. */
     boolean changesNeedDaemonRestart() {
-        return spec.witness() ? !changes().isEmpty() : changesDcs() || changes().contains("site");
+        return spec.witness()
+                ? !changes().isEmpty()
+                : changesDcs() || changes().stream().anyMatch(Declarations::needsDaemonRestart);
     }
 
     /** The parameters of PostgreSQL that change with the settings. */
     Stream<String> changedParameters() {
-        Map<String, String> derived =
-                Map.of(
-                        "postgresql.listen",
-                        "listen_addresses",
-                        "postgresql.auto_tune",
-                        "shared_buffers");
         return changes().stream()
                 .filter(path -> !DynamicSettings.isDynamicOnly(path))
-                .map(
-                        path ->
-                                path.startsWith(PARAMETERS)
-                                        ? path.substring(PARAMETERS.length())
-                                        : derived.get(path))
-                .filter(Objects::nonNull);
+                .flatMap(path -> Declarations.parameter(path).stream());
     }
 }

@@ -36,9 +36,10 @@ public final class MisplacedKeys {
         if (cluster.section(VirtualIp.class).isEmpty()
                 && NewClusterSettings.valueAt(cluster.settings(), ADDRESS_SETTING).isPresent()) {
             all.add(
-                    Problem.odd(
+                    new Problem(
+                            Problem.Grade.WARNING,
                             ADDRESS_SETTING,
-                            "no host gets this address; virtual_ip " + HINT,
+                            ADDRESS_SETTING + ": no host gets this address; virtual_ip " + HINT,
                             places.apply(ADDRESS_SETTING)));
         }
         return all;

@@ -27,10 +27,7 @@ public record Validation(boolean strict, boolean print, boolean sources, boolean
     public int tell(ConfigCheck check, List<Problem> machine, PrintStream out, PrintStream err) {
         List<Problem> problems = new ArrayList<>(check.problems());
         problems.addAll(machine);
-        List<String> remarks =
-                check.remarks().stream()
-                        .filter(remark -> machine.stream().noneMatch(p -> p.isTopicOf(remark)))
-                        .toList();
+        List<String> remarks = check.remarks(problems);
         if (json) {
             out.println(Json.spaced(asJson(problems, remarks)));
         } else {

@@ -134,8 +134,8 @@ final class Draft {
 
     private static Object usual(Setting setting) {
         return setting.type().kind() == Kind.INTEGER
-                ? (Object) Long.valueOf(setting.usual())
-                : setting.usual();
+                ? (Object) Long.valueOf(setting.defaultValue())
+                : setting.defaultValue();
     }
 
     /** Keys and values in turn, in this order. */

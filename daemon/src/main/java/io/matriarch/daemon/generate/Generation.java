@@ -146,7 +146,7 @@ public record Generation(
     /** Without the marks of the manual. */
     private static String meaning(String path) {
         return Declarations.at(path)
-                .map(Setting::meaning)
+                .map(Setting::description)
                 .orElse("")
                 .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
                 .replace("`", "");

@@ -110,7 +110,7 @@ public record LogFormat(List<Part> parts) {
 
     /** The default of {@code log.format}. */
     public static LogFormat usual() {
-        return parse(Declarations.at("log.format").orElseThrow().usual());
+        return parse(Declarations.at("log.format").orElseThrow().defaultValue());
     }
 
     private static Part field(Object item) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
-import io.matriarch.engine.config.declared.Setting.InForce;
+import io.matriarch.engine.config.declared.Setting.Effect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,10 +100,10 @@ class SettingsPageTest {
                         .filter(setting -> !PER_ROLE.matcher(setting.key()).matches())
                         .toList();
         // The top level mostly has sections, whose own tables say when a change takes effect.
-        Optional<InForce> shared = section.isEmpty() ? Optional.empty() : sharedEffect(settings);
+        Optional<Effect> shared = section.isEmpty() ? Optional.empty() : sharedEffect(settings);
         if (shared.isPresent()) {
             boolean exceptions = settings.stream().anyMatch(each -> differs(each, shared.get()));
-            text.append("\n\nA change takes effect ").append(shared.get().told());
+            text.append("\n\nA change takes effect ").append(shared.get().text());
             text.append(exceptions ? ", unless the description says otherwise." : ".");
             text.append("\n\n| Setting | Type | Default | Description |\n|---|---|---|---|\n");
         } else {
@@ -114,10 +114,10 @@ class SettingsPageTest {
     }
 
     /** When a change takes effect, if that is the same for at least three settings in four. */
-    private static Optional<InForce> sharedEffect(List<Setting> settings) {
+    private static Optional<Effect> sharedEffect(List<Setting> settings) {
         return settings.stream()
-                .map(Setting::inForce)
-                .filter(when -> when != InForce.EACH)
+                .map(Setting::effect)
+                .filter(when -> when != Effect.EACH)
                 .filter(
                         when ->
                                 4 * settings.stream().filter(each -> differs(each, when)).count()
@@ -125,14 +125,14 @@ class SettingsPageTest {
                 .findFirst();
     }
 
-    private static boolean differs(Setting setting, InForce when) {
-        return setting.inForce() != when && setting.inForce() != InForce.EACH;
+    private static boolean differs(Setting setting, Effect when) {
+        return setting.effect() != when && setting.effect() != Effect.EACH;
     }
 
-    private static String row(Setting setting, Optional<InForce> shared) {
-        String usual = setting.usual().isEmpty() ? "" : "`" + setting.usual() + "`";
-        String when = setting.inForce() == InForce.EACH ? "" : setting.inForce().told();
-        String rest = setting.meaning();
+    private static String row(Setting setting, Optional<Effect> shared) {
+        String usual = setting.defaultValue().isEmpty() ? "" : "`" + setting.defaultValue() + "`";
+        String when = setting.effect() == Effect.EACH ? "" : setting.effect().text();
+        String rest = setting.description();
         if (shared.isEmpty()) {
             rest = when + " | " + rest;
         } else if (differs(setting, shared.get())) {

@@ -1,5 +1,7 @@
 package io.matriarch.engine.config.declared;
 
+import io.matriarch.engine.config.declared.Setting.Effect;
+import io.matriarch.engine.config.declared.Setting.Rule;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,25 +9,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /**
- * All settings by their section, whose name is a dotted path; the top of the document is the empty
- * text. A table is read when it is first asked for: the command-line tool needs few of them.
+ * All settings by section. A section's name is a dotted path, and the top level is the empty
+ * string. A table is parsed on first use, because {@code matriarchctl} needs few of them.
  */
 public final class Declarations {
-    /** What a cluster is founded with, and the dynamic configuration later. */
+    /** Where the dynamic configuration is declared. In a member's file, it is the initial one. */
     public static final String DYNAMIC = "bootstrap.dcs";
 
-    /** Settings of {@code postgresql} that each member has for itself. */
-    public static final Set<String> OWN_OF_MEMBER =
-            PostgresTables.OWN
-                    .lines()
-                    .map(row -> Setting.parse(row).key())
-                    .collect(Collectors.toUnmodifiableSet());
-
     private static final Map<String, String> TABLES = tables();
-    private static final Map<String, Map<String, Setting>> READ = new ConcurrentHashMap<>();
+    private static final Map<String, Map<String, Setting>> PARSED = new ConcurrentHashMap<>();
 
     private Declarations() {}
 
@@ -46,23 +40,19 @@ public final class Declarations {
 
     /** The settings of a section by their keys, in the order of a file; none if it is unknown. */
     public static Map<String, Setting> section(String path) {
-        return READ.computeIfAbsent(path, Declarations::read);
+        return TABLES.containsKey(path)
+                ? PARSED.computeIfAbsent(path, Declarations::parse)
+                : Map.of();
     }
 
-    private static Map<String, Setting> read(String path) {
-        return Collections.unmodifiableMap(
-                TABLES.getOrDefault(path, "")
-                        .lines()
-                        .map(Setting::parse)
-                        .collect(
-                                Collectors.toMap(
-                                        Setting::key,
-                                        setting -> setting,
-                                        (one, other) -> {
-                                            throw new IllegalStateException(
-                                                    other.key() + " is declared twice");
-                                        },
-                                        LinkedHashMap::new)));
+    private static Map<String, Setting> parse(String path) {
+        Map<String, Setting> settings = new LinkedHashMap<>();
+        for (Setting setting : TABLES.get(path).lines().map(Setting::parse).toList()) {
+            if (settings.put(setting.key(), setting) != null) {
+                throw new IllegalStateException(setting.key() + " is declared twice");
+            }
+        }
+        return Collections.unmodifiableMap(settings);
     }
 
     /** The setting at a dotted path. */
@@ -72,11 +62,45 @@ public final class Declarations {
                 section(path.substring(0, Math.max(0, dot))).get(path.substring(dot + 1)));
     }
 
-    /** Names of the stores that the peer knows, sorted. */
+    /** The keys of the settings in a section that have this rule. */
+    public static List<String> keys(String section, Rule rule) {
+        return section(section).values().stream()
+                .filter(setting -> setting.has(rule))
+                .map(Setting::key)
+                .toList();
+    }
+
+    /** Names of the DCS sections that Patroni knows, sorted. */
     public static List<String> stores() {
         return section("").values().stream()
                 .filter(setting -> setting.type().kind() == Type.Kind.STORE)
                 .map(Setting::key)
                 .toList();
+    }
+
+    /** Whether a change at this path of a member's file needs a restart of the daemon. */
+    public static boolean needsDaemonRestart(String path) {
+        return at(owner(path)).filter(setting -> setting.effect() == Effect.RESTART).isPresent();
+    }
+
+    /** The PostgreSQL parameter that changes with the value at this path of a member's file. */
+    public static Optional<String> parameter(String path) {
+        String owner = owner(path);
+        return at(owner)
+                .flatMap(setting -> setting.argument(Rule.SETS))
+                .map(name -> name.equals("*") ? path.substring(owner.length()) : name)
+                .map(name -> name.replaceFirst("^\\.", ""))
+                .filter(name -> !name.isEmpty());
+    }
+
+    /** The outermost part of a path that has an effect of its own, which covers all below it. */
+    private static String owner(String path) {
+        for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            String outer = path.substring(0, dot);
+            if (at(outer).filter(setting -> setting.effect() == Effect.EACH).isEmpty()) {
+                return outer;
+            }
+        }
+        return path;
     }
 }

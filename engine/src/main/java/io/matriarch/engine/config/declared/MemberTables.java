@@ -2,7 +2,7 @@ package io.matriarch.engine.config.declared;
 
 import java.util.Map;
 
-/** The file of a member, without its PostgreSQL, its store and the dynamic configuration. */
+/** A member's file, without the sections for PostgreSQL, the DCS and the dynamic configuration. */
 final class MemberTables {
     private static final String TOP =
             """
@@ -35,17 +35,17 @@ final class MemberTables {
             """
             type | word plain json | plain | reload | Plain text, or one JSON object per line.
             level | word DEBUG INFO WARNING ERROR CRITICAL WARN FATAL | INFO | reload | Lowest level that is logged.
-            traceback_level | word DEBUG ERROR | ERROR | reload | With `DEBUG`, only loggers at level `DEBUG` write stack traces. The others write one line with the cause.
-            format | format | %(asctime)s %(levelname)s: %(message)s | reload | Fields of a log line. See [Log format](#log-format).
-            dateformat | text | %Y-%m-%d %H:%M:%S | reload | `strftime` format of `asctime`. If it is not set, milliseconds are appended.
-            static_fields | mapping | | reload | Extra fields for each JSON object.
-            max_queue_size | integer 1.. | | reload | Number of lines that can wait to be written; more lines are dropped and counted. The default is as many as fit in 4 MB.
+            traceback_level | word DEBUG ERROR | ERROR | reload lenient | With `DEBUG`, only loggers at level `DEBUG` write stack traces. The others write one line with the cause.
+            format | format | %(asctime)s %(levelname)s: %(message)s | reload lenient | Fields of a log line. See [Log format](#log-format).
+            dateformat | text | %Y-%m-%d %H:%M:%S | reload lenient | `strftime` format of `asctime`. If it is not set, milliseconds are appended.
+            static_fields | mapping | | reload lenient | Extra fields for each JSON object.
+            max_queue_size | integer 1.. | | reload lenient | Number of lines that can wait to be written; more lines are dropped and counted. The default is as many as fit in 4 MB.
             dir | text | | reload | Directory for the log file `patroni.log`. The default is to log to standard error.
-            file_size | integer 1.. bytes | 25000000 | reload | Size at which the log file is rotated to `patroni.log.1`.
-            file_num | integer 0.. | 4 | reload | Number of rotated log files to keep. At least one is kept.
-            mode | integer 0..511 | | reload | Permissions of the log files, such as `0640`. The default follows the umask.
+            file_size | integer 1.. bytes | 25000000 | reload advisory | Size at which the log file is rotated to `patroni.log.1`.
+            file_num | integer 0.. | 4 | reload advisory | Number of rotated log files to keep. At least one is kept.
+            mode | integer 0..511 | | reload lenient | Permissions of the log files, such as `0640`. The default follows the umask.
             loggers | mapping | | reload | Levels of individual loggers, such as `patroni.api: DEBUG`.
-            deduplicate_heartbeat_logs | boolean | on | reload | With `off`, the member logs its status every `loop_wait` seconds, even if it has not changed.
+            deduplicate_heartbeat_logs | boolean | on | reload lenient | With `off`, the member logs its status every `loop_wait` seconds, even if it has not changed.
             """;
 
     private static final String CLIENT =
@@ -62,11 +62,11 @@ final class MemberTables {
 
     private static final String RESTAPI =
             """
-            listen | address | required | reload | Address on which the REST API listens. An empty host or `*` means all addresses.
-            connect_address | address | | reload | Address at which members and `matriarchctl` reach this REST API. The default is `listen`.
+            listen | address | required | reload bind port=8008 | Address on which the REST API listens. An empty host or `*` means all addresses.
+            connect_address | address | | reload port=8008 | Address at which members and `matriarchctl` reach this REST API. The default is `listen`.
             authentication | section | | each | Credentials required for [protected requests](security.md), such as a switchover.
             auth | secret | | reload | Old form of `authentication`: `user:password`.
-            certfile | file | | reload | Server certificate. Setting it turns on TLS.
+            certfile | file | | reload false_is_unset | Server certificate. Setting it turns on TLS.
             keyfile | file | | reload | Private key, if it is not in `certfile`.
             keyfile_password | secret | | reload | Password of the private key.
             cafile | file | | reload | CA certificates to verify client certificates with.
@@ -76,12 +76,12 @@ final class MemberTables {
             allowlist_include_members | boolean | off | reload | Add the members of the cluster to the allowlist. Without `allowlist`, only members are allowed.
             http_extra_headers | mapping | | reload | Extra response headers.
             https_extra_headers | mapping | | reload | Extra response headers with TLS. They override `http_extra_headers`.
-            server_tokens | word original productonly minimal | original | reload | How much the `Server` header reveals.
+            server_tokens | word original productonly minimal | original | reload advisory | How much the `Server` header reveals.
             status_page | boolean | on | reload | Serve the read-only [status page](status-page.md) at `/ui`.
-            handshake_timeout | integer 1..86400 s | | reload | Time in which a client must complete the TLS handshake. If it is not set, only the [idle limit](rest-api.md#slow-and-idle-clients) applies.
-            request_timeout | integer 1..86400 s | | reload | Replaces the [time limits for slow and idle clients](rest-api.md#slow-and-idle-clients). It does not limit the processing of a request.
-            request_queue_size | integer 0..4096 | 1024 | restart | Number of connections that can wait to be accepted.
-            thread_pool_size | integer 1.. | 5 | restart | Number of requests that can wait for the DCS at the same time. Other requests are not limited by it.
+            handshake_timeout | integer 1..86400 s | | reload lenient | Time in which a client must complete the TLS handshake. If it is not set, only the [idle limit](rest-api.md#slow-and-idle-clients) applies.
+            request_timeout | integer 1..86400 s | | reload lenient | Replaces the [time limits for slow and idle clients](rest-api.md#slow-and-idle-clients). It does not limit the processing of a request.
+            request_queue_size | integer 0..4096 | 1024 | restart lenient | Number of connections that can wait to be accepted.
+            thread_pool_size | integer 1.. | 5 | restart lenient | Number of requests that can wait for the DCS at the same time. Other requests are not limited by it.
             """;
 
     private static final String LOGIN =
@@ -92,13 +92,13 @@ final class MemberTables {
 
     private static final String BOOTSTRAP =
             """
-            dcs | section | | founding | Initial dynamic configuration. After the bootstrap, change it with `matriarchctl edit-config`.
-            method | text | initdb | founding | Name of a [custom bootstrap method](custom-bootstrap.md): a section under `bootstrap` whose `command` creates the data directory.
-            initdb | options | | founding | Options for `initdb`, such as `data-checksums`.
-            pg_hba | lines | | founding | Lines to append to `pg_hba.conf`.
-            post_bootstrap | text | | founding | Command to run after the first server has started.
-            post_init | text | | founding | Old name of `post_bootstrap`.
-            users | any | | founding | Not supported. Create roles in `post_bootstrap`.
+            dcs | section | | bootstrap | Initial dynamic configuration. After the bootstrap, change it with `matriarchctl edit-config`.
+            method | text | initdb | bootstrap | Name of a [custom bootstrap method](custom-bootstrap.md): a section under `bootstrap` whose `command` creates the data directory.
+            initdb | options | | bootstrap | Options for `initdb`, such as `data-checksums`.
+            pg_hba | lines | | bootstrap | Lines to append to `pg_hba.conf`.
+            post_bootstrap | text | | bootstrap false_is_unset | Command to run after the first server has started.
+            post_init | text | | bootstrap false_is_unset | Old name of `post_bootstrap`.
+            users | any | | bootstrap | Not supported. Create roles in `post_bootstrap`.
             """;
 
     private static final String CITUS =
@@ -136,7 +136,7 @@ final class MemberTables {
             """
             mode | word automatic auto required require off disable disabled | automatic | reload | With `required`, this member becomes the leader only if it can use the device.
             device | text | /dev/watchdog | reload | Path of the watchdog device.
-            safety_margin | integer -1.. s | 5 | reload | How long before the lease expires the watchdog resets the node. -1 means half of the lease.
+            safety_margin | integer -1.. s | 5 | reload advisory | How long before the lease expires the watchdog resets the node. -1 means half of the lease.
             driver | word default testing | default | reload | With `testing`, `device` can be any file.
             """;
 

@@ -87,6 +87,11 @@ public record Type(Kind kind, double least, double most, String unit, List<Strin
         return kind == Kind.SECTION || kind == Kind.STORE;
     }
 
+    /** Whether the value is a mapping, with declared keys or not. */
+    public boolean isMapping() {
+        return kind == Kind.MAPPING || isSection();
+    }
+
     public boolean contains(double number) {
         return number >= least && number <= most;
     }
@@ -99,12 +104,17 @@ public record Type(Kind kind, double least, double most, String unit, List<Strin
         } else if (!words.isEmpty()) {
             text.append(", or `").append(String.join("`, `", words)).append('`');
         }
-        if (least > Double.NEGATIVE_INFINITY && most < Double.POSITIVE_INFINITY) {
-            text.append(" from ").append(shown(least)).append(" to ").append(shown(most));
-        } else if (least > Double.NEGATIVE_INFINITY) {
-            text.append(", ").append(shown(least)).append(" or more");
+        return text + range() + (unit.isEmpty() ? "" : " (" + unit + ")");
+    }
+
+    /** The bounds of a number, to follow the name of its type; empty if there are none. */
+    public String range() {
+        if (least == Double.NEGATIVE_INFINITY) {
+            return "";
         }
-        return unit.isEmpty() ? text.toString() : text + " (" + unit + ")";
+        return most == Double.POSITIVE_INFINITY
+                ? ", " + shown(least) + " or more"
+                : " from " + shown(least) + " to " + shown(most);
     }
 
     private static String shown(double bound) {

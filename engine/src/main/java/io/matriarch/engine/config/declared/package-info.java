@@ -1,5 +1,5 @@
 /**
- * Each setting, declared once: what it may be, what it is without a word, when a change is in
- * force. The configuration is read, checked, documented and generated from here.
+ * The declaration of each setting: its type, its default, where it belongs and when a change takes
+ * effect. Parsing, validation, the manual and the generated files all use these declarations.
  */
 package io.matriarch.engine.config.declared;

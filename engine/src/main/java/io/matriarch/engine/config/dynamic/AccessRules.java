@@ -1,5 +1,6 @@
 package io.matriarch.engine.config.dynamic;
 
+import io.matriarch.engine.config.schema.ConfigSection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -44,6 +45,14 @@ public final class AccessRules {
                             + String.join("; ", changed));
         }
         return List.copyOf(result);
+    }
+
+    /** The rules under this key, with the warning recorded in the section. */
+    public static List<String> read(ConfigSection section, String key, String path) {
+        List<String> warnings = new ArrayList<>();
+        List<String> rules = normalised(section.list(key), path, warnings);
+        warnings.forEach(section::warn);
+        return rules;
     }
 
     private static String normalised(String line) {

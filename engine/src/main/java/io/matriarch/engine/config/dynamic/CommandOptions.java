@@ -40,17 +40,17 @@ public final class CommandOptions {
                 });
     }
 
-    static List<String> basebackup(Object options, List<String> warnings) {
+    static List<String> basebackup(Object options, Consumer<String> warnings) {
         return words(
                 "pg_basebackup",
                 options,
                 names(
                         "pgdata format wal-method xlog-method gzip version dbname host port"
                                 + " username password"),
-                problem -> warnings.add(problem + "; it is ignored"));
+                problem -> warnings.accept(problem + "; it is ignored"));
     }
 
-    static List<String> rewind(Object options, List<String> warnings) {
+    static List<String> rewind(Object options, Consumer<String> warnings) {
         return words(
                 "pg_rewind",
                 options,
@@ -58,7 +58,7 @@ public final class CommandOptions {
                         "target-pgdata source-pgdata source-server write-recovery-conf dry-run"
                                 + " restore-target-wal config-file no-ensure-shutdown version"
                                 + " help"),
-                problem -> warnings.add(problem + "; it is ignored"));
+                problem -> warnings.accept(problem + "; it is ignored"));
     }
 
     private static List<String> words(

@@ -2,16 +2,13 @@ package io.matriarch.engine.config.dynamic;
 
 import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.schema.ConfigSchema;
-import io.matriarch.engine.config.value.ConfigException;
-import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.config.value.Problem;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What is refused before it is written to the dynamic configuration, by whatever way it comes. What
@@ -53,33 +50,15 @@ public final class ConfigChange {
 
     /** One sentence for each value that members do not take as written, or for the whole. */
     public static List<String> warnings(Map<String, Object> document) {
-        try {
-            List<String> warnings = new ArrayList<>(unknownKeys(document));
-            warnings.addAll(DynamicConfig.settings(document).warnings());
-            warnings.addAll(PostgresSettings.warnings(document));
-            return warnings;
-        } catch (ConfigException e) {
-            return List.of(e.getMessage());
-        }
-    }
-
-    /** The part of {@link #warnings} that is about keys which no member reads. */
-    public static List<String> unknownKeys(Map<String, Object> document) {
-        return ConfigSchema.problemsOfDynamic(document, new Places(Map.of(), "")).stream()
-                .filter(problem -> problem.grade() == Problem.Grade.UNKNOWN)
-                .map(Problem::toString)
-                .toList();
+        DynamicCheck check = DynamicCheck.of(document);
+        Stream<Problem> unknownKeys =
+                check.problems().stream().filter(it -> !it.isError() && check.refusal().isEmpty());
+        return Stream.concat(unknownKeys, check.logged().stream()).map(Problem::toString).toList();
     }
 
     /** A value for which members leave the whole document out, and go on with the last good one. */
     public static Optional<String> unusable(Map<String, Object> document) {
-        try {
-            DynamicConfig.settings(document);
-            PostgresSettings.warnings(document);
-            return Optional.empty();
-        } catch (ConfigException e) {
-            return Optional.of(e.getMessage());
-        }
+        return DynamicCheck.of(document).refusal().map(Problem::text);
     }
 
     /**

@@ -6,11 +6,8 @@ import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.Settings;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,47 +50,35 @@ public record EffectiveConfig(
      * bootstrap.dcs} instead, it could leave synchronous mode, or undo changes of {@code pg_hba}.
      */
     public static Map<String, Object> validPart(LocalConfig local, Map<String, Object> dynamic) {
-        return error(local, dynamic).isEmpty()
-                ? dynamic
-                : validPart(local, dynamic, UnaryOperator.identity());
+        try {
+            merge(0, local, dynamic, false);
+            return dynamic;
+        } catch (ConfigException e) {
+            Map<String, Object> rest =
+                    PostgresSettings.origins(e.path()).stream()
+                            .map(path -> without(dynamic, path))
+                            .filter(smaller -> !smaller.equals(dynamic))
+                            .findFirst()
+                            .orElseThrow(() -> e);
+            LOG.warn("ignoring an invalid dynamic setting: {}", e.getMessage());
+            return validPart(local, rest);
+        }
     }
 
     /**
-     * @param asDocument puts a part of this section at its place in an empty configuration
+     * Removes the setting at a dotted path. A setting such as {@code callbacks} goes as a whole.
      */
-    private static Map<String, Object> validPart(
-            LocalConfig local,
-            Map<String, Object> section,
-            UnaryOperator<Map<String, Object>> asDocument) {
-        Map<String, Object> valid = new LinkedHashMap<>();
-        section.forEach(
-                (key, value) -> {
-                    Object kept =
-                            value instanceof Map<?, ?> inner
-                                            && key.matches("postgresql|parameters.*")
-                                    ? validPart(
-                                            local,
-                                            Json.keyed(inner),
-                                            part -> asDocument.apply(Map.of(key, part)))
-                                    : value;
-                    error(local, asDocument.apply(Collections.singletonMap(key, kept)))
-                            .ifPresentOrElse(
-                                    text ->
-                                            LOG.warn(
-                                                    "ignoring an invalid dynamic setting: {}",
-                                                    text),
-                                    () -> valid.put(key, kept));
-                });
-        return valid;
-    }
-
-    private static Optional<String> error(LocalConfig local, Map<String, Object> dynamic) {
-        try {
-            merge(0, local, dynamic, false);
-            return Optional.empty();
-        } catch (ConfigException e) {
-            return Optional.of(e.getMessage());
+    private static Map<String, Object> without(Map<String, Object> section, String path) {
+        Map<String, Object> rest = new LinkedHashMap<>(section);
+        String[] keys = path.split("\\.", 2);
+        if (section.containsKey(path)) {
+            rest.remove(path);
+        } else if (!keys[0].matches("postgresql|parameters.*|standby_cluster")) {
+            rest.remove(keys[0]);
+        } else if (section.get(keys[0]) instanceof Map<?, ?> inner) {
+            rest.put(keys[0], without(Json.keyed(inner), keys[1]));
         }
+        return rest;
     }
 
     /**

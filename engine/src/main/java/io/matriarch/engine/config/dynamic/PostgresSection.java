@@ -3,7 +3,7 @@ package io.matriarch.engine.config.dynamic;
 import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.declared.Declarations;
-import io.matriarch.engine.config.schema.YamlSection;
+import io.matriarch.engine.config.schema.ConfigSection;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.OtherSite;
@@ -14,26 +14,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Reads a merged {@code postgresql} section into its record. */
 final class PostgresSection {
-    /** Suffixes of what an operator may set for one role. */
+    /** The suffixes of the settings for one role. */
     static final List<String> ROLES = List.of("primary", "replica", "standby_leader");
 
-    private static final int PORT = 5432;
     private static final Set<String> LOOPBACK = Set.of("*", "localhost", "0.0.0.0", "127.0.0.1");
 
     private PostgresSection() {}
 
     /**
-     * @param site that the cluster follows, if it does
+     * @param site the primary cluster, if this is a standby cluster
      */
-    static PostgresConfig read(
-            YamlSection section, Optional<OtherSite> site, List<String> warnings) {
+    static PostgresConfig read(ConfigSection section, Optional<OtherSite> site) {
         HostPort listen =
-                section.hostPort("listen", PORT)
+                section.optional("listen", HostPort.class)
                         .orElseThrow(() -> section.missing("listen", "host:port"));
-        Optional<HostPort> connect = section.hostPort("connect_address", PORT);
+        Optional<HostPort> connect = section.optional("connect_address", HostPort.class);
         String dataDir =
                 section.text("data_dir")
                         .map(PostgresSection::absolute)
@@ -45,13 +44,13 @@ final class PostgresSection {
         return new PostgresConfig(
                 listen,
                 connect.orElseGet(() -> local(listen)),
-                section.hostPort("proxy_address", PORT),
+                section.optional("proxy_address", HostPort.class),
                 dataDir,
                 configDir,
-                section.usually("config_base_name"),
-                section.usually("bin_dir"),
+                section.textOrDefault("config_base_name"),
+                section.textOrDefault("bin_dir"),
                 section.texts("bin_name"),
-                section.usually("database"),
+                section.textOrDefault("database"),
                 section.text("pgpass")
                         .map(PostgresSection::absolute)
                         .orElseGet(() -> absolute(System.getProperty("user.home") + "/pgpass")),
@@ -60,57 +59,55 @@ final class PostgresSection {
                 roles.get("rewind"),
                 parameters(section, configDir),
                 roleParameters(section),
-                AccessRules.normalised(section.lines("pg_hba"), "postgresql.pg_hba", warnings),
-                section.lines("pg_ident"),
-                section.textUnlessOff("custom_conf"),
+                lines(section, "pg_hba"),
+                section.list("pg_ident"),
+                section.text("custom_conf"),
                 gucs(section.section("recovery_conf")),
                 section.texts("callbacks"),
-                section.textUnlessOff("pre_promote"),
-                section.textUnlessOff("before_stop"),
-                startTimeout(section, warnings),
-                section.allowed("archive_stall_timeout")
-                        .flatMap(Words::rounded)
-                        .map(Duration::ofSeconds),
+                section.text("pre_promote"),
+                section.text("before_stop"),
+                Duration.ofSeconds(section.integer("pg_ctl_timeout")),
+                section.optional("archive_stall_timeout", Long.class).map(Duration::ofSeconds),
                 section.flag("use_pg_rewind"),
-                CommandOptions.rewind(section.values().get("rewind"), warnings),
+                CommandOptions.rewind(section.values().get("rewind"), section::warn),
                 section.flag("remove_data_directory_on_rewind_failure"),
                 section.flag("remove_data_directory_on_diverged_timelines"),
                 section.flag("use_slots"),
                 methods,
                 methodSections(section, methods),
-                CommandOptions.basebackup(section.values().get("basebackup"), warnings),
+                CommandOptions.basebackup(section.values().get("basebackup"), section::warn),
                 section.flag("use_unix_socket"),
-                roleLines(section, "pg_hba", warnings),
-                roleLines(section, "pg_ident", warnings),
-                section.lines("pg_hosts"),
-                roleLines(section, "pg_hosts", warnings),
-                section.textUnlessOff("krbsrvname"),
+                roleLines(section, "pg_hba"),
+                roleLines(section, "pg_ident"),
+                section.list("pg_hosts"),
+                roleLines(section, "pg_hosts"),
+                section.text("krbsrvname"),
                 section.flag("use_unix_socket_repl"),
                 site);
     }
 
-    /** For a role without lines of its own the general ones hold. */
-    private static Map<String, List<String>> roleLines(
-            YamlSection section, String file, List<String> warnings) {
+    /** A role without its own lines uses the general ones. */
+    private static Map<String, List<String>> roleLines(ConfigSection section, String file) {
         Map<String, List<String>> ofRoles = new LinkedHashMap<>();
         for (String role : ROLES) {
-            String key = file + "_" + role;
-            List<String> lines = section.lines(key);
+            List<String> lines = lines(section, file + "_" + role);
             if (!lines.isEmpty()) {
-                ofRoles.put(
-                        role,
-                        file.equals("pg_hba")
-                                ? AccessRules.normalised(lines, "postgresql." + key, warnings)
-                                : lines);
+                ofRoles.put(role, lines);
             }
         }
-        if (!ofRoles.isEmpty() && ofRoles.size() < ROLES.size() && section.lines(file).isEmpty()) {
-            warnings.add(
+        if (!ofRoles.isEmpty() && ofRoles.size() < ROLES.size() && section.list(file).isEmpty()) {
+            section.warn(
                     "postgresql.%1$s_%2$s stays in effect when the role changes, because there is no"
                                     .formatted(file, ofRoles.keySet().iterator().next())
                             + " postgresql.%s for the other roles; add it".formatted(file));
         }
         return ofRoles;
+    }
+
+    private static List<String> lines(ConfigSection section, String key) {
+        return key.startsWith("pg_hba")
+                ? AccessRules.read(section, key, section.pathOf(key))
+                : section.list(key);
     }
 
     private static String absolute(String path) {
@@ -125,8 +122,8 @@ final class PostgresSection {
         return new HostPort(List.of(host.equals("::") ? "::1" : host), listen.port());
     }
 
-    private static Map<String, Credentials> credentials(YamlSection section) {
-        YamlSection roles = section.section("authentication");
+    private static Map<String, Credentials> credentials(ConfigSection section) {
+        ConfigSection roles = section.section("authentication");
         Credentials superuser = credentials(roles, "superuser");
         Credentials rewind = credentials(roles, "rewind");
         return Map.of(
@@ -138,9 +135,9 @@ final class PostgresSection {
                 rewind.values().isEmpty() ? superuser : rewind);
     }
 
-    /** Other keys, which old files carry, are dropped as the peer does. */
-    private static Credentials credentials(YamlSection roles, String role) {
-        YamlSection section = roles.section(role);
+    /** Old files have other keys too. They are dropped, as in Patroni. */
+    private static Credentials credentials(ConfigSection roles, String role) {
+        ConfigSection section = roles.section(role);
         Map<String, String> values = new LinkedHashMap<>();
         for (String key : Declarations.section("postgresql.authentication." + role).keySet()) {
             section.text(key).ifPresent(text -> values.put(key, text));
@@ -154,22 +151,22 @@ final class PostgresSection {
         return new Credentials(values);
     }
 
-    private static Map<String, String> parameters(YamlSection section, String configDir) {
+    private static Map<String, String> parameters(ConfigSection section, String configDir) {
         Map<String, String> parameters = gucs(section.section("parameters"));
         for (String key : List.of("hba_file", "ident_file", "hosts_file")) {
             String file = "pg_" + key.replace("_file", ".conf");
             String value = parameters.get(key);
-            String usual = Path.of(configDir, file).toString();
+            String standard = Path.of(configDir, file).toString();
             if (value != null) {
                 String path = Path.of(configDir).resolve(value).normalize().toString();
                 parameters.put(key, path);
-                parameters.remove(key, usual);
+                parameters.remove(key, standard);
             }
         }
         return parameters;
     }
 
-    private static Map<String, Map<String, String>> roleParameters(YamlSection section) {
+    private static Map<String, Map<String, String>> roleParameters(ConfigSection section) {
         Map<String, Map<String, String>> overlays = new LinkedHashMap<>();
         for (String role : ROLES) {
             Map<String, String> overlay = gucs(section.section("parameters_" + role));
@@ -181,7 +178,7 @@ final class PostgresSection {
     }
 
     /** Values as PostgreSQL reads them, in the order of the file. */
-    static Map<String, String> gucs(YamlSection section) {
+    static Map<String, String> gucs(ConfigSection section) {
         Map<String, String> gucs = new LinkedHashMap<>();
         section.values()
                 .forEach(
@@ -189,7 +186,7 @@ final class PostgresSection {
                             if (value instanceof Map) {
                                 throw section.wrong(name, "a single value");
                             }
-                            // One that the file cannot hold would keep the server from starting.
+                            // An invalid name would prevent PostgreSQL from starting.
                             if (value != null && ConfigChange.isWritable(name)) {
                                 gucs.put(name, Words.guc(value));
                             }
@@ -197,30 +194,16 @@ final class PostgresSection {
         return gucs;
     }
 
-    private static Duration startTimeout(YamlSection section, List<String> warnings) {
-        Optional<Object> value = section.value("pg_ctl_timeout");
-        Optional<Long> seconds = value.flatMap(Words::rounded).filter(n -> n >= 0);
-        if (value.isPresent() && seconds.isEmpty()) {
-            warnings.add(
-                    "postgresql.pg_ctl_timeout must be a number of seconds; "
-                            + section.usual("pg_ctl_timeout")
-                            + " is used instead");
-        }
-        return Duration.ofSeconds(
-                seconds.orElseGet(() -> Long.parseLong(section.usual("pg_ctl_timeout"))));
-    }
-
-    private static List<String> methods(YamlSection section) {
-        List<String> methods =
-                section.list(
-                        section.list("create_replica_methods").isEmpty()
-                                ? "create_replica_method"
-                                : "create_replica_methods");
-        return methods.isEmpty() ? List.of(section.usual("create_replica_methods")) : methods;
+    private static List<String> methods(ConfigSection section) {
+        return Stream.of("create_replica_methods", "create_replica_method")
+                .map(section::list)
+                .filter(methods -> !methods.isEmpty())
+                .findFirst()
+                .orElse(List.of(section.declaration("create_replica_methods").defaultValue()));
     }
 
     private static Map<String, Map<String, Object>> methodSections(
-            YamlSection section, List<String> methods) {
+            ConfigSection section, List<String> methods) {
         Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
         for (String method : methods) {
             if (!method.equals("basebackup")) {

@@ -1,15 +1,15 @@
 package io.matriarch.engine.config.dynamic;
 
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.declared.Declarations;
+import io.matriarch.engine.config.declared.Setting.Rule;
 import io.matriarch.engine.config.guc.ControlledParameters;
 import io.matriarch.engine.config.guc.PostgresParameters;
-import io.matriarch.engine.config.schema.YamlSection;
+import io.matriarch.engine.config.schema.ConfigSection;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.Places;
-import io.matriarch.engine.model.EmptyValue;
+import io.matriarch.engine.config.value.Problem;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.SlotSettings;
 import java.util.ArrayList;
@@ -20,17 +20,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The {@code postgresql} section in force: the local one over the dynamic one, by rules of
- * precedence that differ from key to key. Pure.
+ * The {@code postgresql} section in effect: the member's own section over the dynamic one, with
+ * rules of precedence that differ from key to key. Pure.
  */
 public final class PostgresSettings {
-    private static final String DYNAMIC = "dynamic configuration";
+    private static final String SECTION = "postgresql";
+    private static final Places DYNAMIC = new Places(Map.of(), "dynamic configuration");
+    private static final List<String> LOCAL_ONLY = Declarations.keys(SECTION, Rule.LOCAL);
+    private static final List<String> DYNAMIC_ONLY = Declarations.keys(SECTION, Rule.DYNAMIC);
 
     private PostgresSettings() {}
 
     /**
-     * @param config in force
-     * @param warnings one sentence for each value that was not taken as written
+     * @param config the merged section
+     * @param warnings one sentence for each value that is not used as it is written
      */
     public record Effective(PostgresConfig config, List<String> warnings) {
         public Effective {
@@ -38,23 +41,23 @@ public final class PostgresSettings {
         }
     }
 
-    /** What every member has, so that a dynamic document can be judged without one. */
-    private static final Map<String, Object> ANY_MEMBER =
-            Map.of("listen", "localhost", "data_dir", "/");
-
     /**
-     * One sentence for each value of a dynamic document that is not taken as written.
+     * The warnings that any member would get for a dynamic configuration.
      *
-     * @throws ConfigException if its part has a wrong type
+     * @throws ConfigException if a value has a wrong type
      */
-    static List<String> warnings(Map<String, Object> document) {
-        Map<String, Object> member = new LinkedHashMap<>(ANY_MEMBER);
+    static List<Problem> warnings(Map<String, Object> document) {
+        Map<String, Object> member =
+                new LinkedHashMap<>(Map.of("listen", "localhost", "data_dir", "/"));
+        Map<String, Object> dynamic = mapping(ConfigSection.dynamic(document, DYNAMIC), SECTION);
         for (String file : List.of("pg_hba", "pg_ident", "pg_hosts")) {
-            if (!section(document.get("postgresql"), "postgresql").containsKey(file)) {
+            if (!dynamic.containsKey(file)) {
                 member.put(file, List.of("# in the member's own file"));
             }
         }
-        return merge(member, new Places(Map.of(), DYNAMIC), document).warnings();
+        ConfigSection own = localSection(member, DYNAMIC);
+        read(own, document, Map.of());
+        return own.warnings();
     }
 
     /** Like {@link #merge}, without the warnings. */
@@ -62,23 +65,26 @@ public final class PostgresSettings {
         return merge(local, document).config();
     }
 
+    /** A member's section under an empty dynamic configuration. Warnings go to that section. */
+    public static PostgresConfig withoutDynamic(ConfigSection local) {
+        return read(local, Map.of(), Map.of());
+    }
+
     /**
-     * The section in force under a dynamic document.
+     * The section in effect under a dynamic configuration.
      *
-     * @param local of a member; if it was not read from files, its section is taken as it is
-     * @throws ConfigException if the document's part has a wrong type; the former settings should
-     *     stay in force
+     * @param local of a member; if it was not read from files, its section is used as it is
+     * @throws ConfigException if a dynamic value has a wrong type; the previous settings should
+     *     then stay in effect
      * @throws IllegalArgumentException if the local configuration has no postgresql section
      */
     public static Effective merge(LocalConfig local, Map<String, Object> document) {
         PostgresConfig own =
                 local.postgresql()
                         .orElseThrow(() -> new IllegalArgumentException("no postgresql section"));
-        if (local.postgresqlSection().isEmpty()) {
-            return new Effective(own, List.of());
-        }
-        Places places = new Places(Map.of(), DYNAMIC);
-        return merge(local.postgresqlSection(), places, document, local.tunedParameters());
+        return local.postgresqlSection().isEmpty()
+                ? new Effective(own, List.of())
+                : merge(local.postgresqlSection(), DYNAMIC, document, local.tunedParameters());
     }
 
     public static Effective merge(
@@ -91,19 +97,44 @@ public final class PostgresSettings {
             Places places,
             Map<String, Object> document,
             Map<String, Object> tuned) {
-        List<String> warnings = new ArrayList<>();
-        Map<String, Object> dynamic = section(document.get("postgresql"), "postgresql");
-        Map<String, Object> merged = new LinkedHashMap<>(dynamic);
-        merged.keySet().removeAll(Declarations.OWN_OF_MEMBER);
-        local.forEach(
-                (key, value) -> {
-                    if (value != null && !key.equals("use_slots")) {
-                        merged.put(key, value);
-                    }
-                });
-        Map<String, Object> shared = section(dynamic.get("parameters"), "postgresql.parameters");
-        Map<String, Object> own = section(local.get("parameters"), "postgresql.parameters");
-        Map<String, Object> parameters = parameters(shared, own, warnings);
+        ConfigSection own = localSection(local, places);
+        PostgresConfig config = read(own, document, tuned);
+        return new Effective(config, own.warnings().stream().map(Problem::toString).toList());
+    }
+
+    private static ConfigSection localSection(Map<String, Object> values, Places places) {
+        return ConfigSection.local(Map.of(SECTION, values), places).section(SECTION);
+    }
+
+    /**
+     * The dynamic settings that can cause an error at this path of the merged configuration, the
+     * most likely first. The merge moves recovery parameters, and the section of a clone method is
+     * read only because a list names it.
+     */
+    static List<String> origins(String path) {
+        return List.of(
+                path.replace(".recovery_conf.", ".parameters."),
+                path,
+                "standby_cluster.create_replica_methods",
+                "postgresql.create_replica_methods",
+                "postgresql.create_replica_method");
+    }
+
+    private static PostgresConfig read(
+            ConfigSection local, Map<String, Object> document, Map<String, Object> tuned) {
+        ConfigSection dynamic =
+                local.withValues(mapping(ConfigSection.dynamic(document, DYNAMIC), SECTION));
+        Map<String, Object> merged = new LinkedHashMap<>(dynamic.values());
+        merged.keySet().removeAll(LOCAL_ONLY);
+        local.values()
+                .forEach(
+                        (key, value) -> {
+                            if (value != null && !DYNAMIC_ONLY.contains(key)) {
+                                merged.put(key, value);
+                            }
+                        });
+        ConfigSection written = local.withValues(new LinkedHashMap<>(merged));
+        Map<String, Object> parameters = parameters(dynamic, local);
         tuned.forEach(parameters::putIfAbsent);
         Optional<OtherSite> site = OtherSite.of(document);
         if (site.isEmpty() && SlotSettings.of(document).decodes()) {
@@ -111,91 +142,69 @@ public final class PostgresSettings {
             parameters.put("hot_standby_feedback", "on");
         }
         merged.put("parameters", parameters);
-        roleParameters(merged, warnings);
-        recovery(merged);
-        site.ifPresent(other -> follow(other, merged));
-        YamlSection section = new YamlSection("postgresql", merged, places);
-        return new Effective(PostgresSection.read(section, site, warnings), warnings);
+        for (String role : PostgresSection.ROLES) {
+            merged.put("parameters_" + role, roleParameters(written, "parameters_" + role));
+        }
+        // Recovery settings among the parameters replace recovery_conf.
+        Map<String, Object> recovery = new LinkedHashMap<>(parameters);
+        recovery.keySet().removeIf(name -> !PostgresParameters.isRecovery(name));
+        if (!recovery.isEmpty()) {
+            recovery.keySet().forEach(parameters::remove);
+            merged.put("recovery_conf", recovery);
+        }
+        if (site.isPresent()) {
+            // The settings of a standby cluster override the member's.
+            if (recovery.isEmpty()) {
+                recovery.putAll(mapping(written, "recovery_conf"));
+            }
+            recovery.putAll(site.get().recovery());
+            merged.put("recovery_conf", recovery);
+            List<String> methods = site.get().methods();
+            merged.put(
+                    "create_replica_methods", methods.isEmpty() ? List.of("basebackup") : methods);
+        }
+        return PostgresSection.read(local.withValues(merged), site);
     }
 
-    /** What a standby cluster has of the other site takes the place of what it has itself. */
-    private static void follow(OtherSite site, Map<String, Object> merged) {
-        Map<String, Object> recovery =
-                new LinkedHashMap<>(
-                        section(merged.get("recovery_conf"), "postgresql.recovery_conf"));
-        recovery.putAll(site.recovery());
-        merged.put("recovery_conf", recovery);
-        merged.put(
-                "create_replica_methods",
-                site.methods().isEmpty() ? List.of("basebackup") : site.methods());
-    }
-
-    private static Map<String, Object> section(Object value, String path) {
-        if (EmptyValue.is(value)) {
-            return Map.of();
+    /** Like {@link ConfigSection#section}, with the message that clients of the REST API know. */
+    private static Map<String, Object> mapping(ConfigSection section, String key) {
+        if (!section.parsed(key).usable()) {
+            String path = section.pathOf(key);
+            throw new ConfigException(path, path + " must be a mapping of keys; correct it");
         }
-        if (value instanceof Map<?, ?> map) {
-            return Json.keyed(map);
-        }
-        throw new ConfigException(path + " must be a mapping of keys; correct it");
+        return section.section(key).values();
     }
 
     /**
      * The member's own parameters override the dynamic ones, except {@link ControlledParameters}.
      */
-    private static Map<String, Object> parameters(
-            Map<String, Object> shared, Map<String, Object> own, List<String> warnings) {
+    private static Map<String, Object> parameters(ConfigSection dynamic, ConfigSection local) {
         // PostgreSQL ignores the case of a name.
         Map<String, Object> parameters = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        for (Map<String, Object> layer : List.of(shared, own)) {
-            layer.forEach(
-                    (name, value) -> {
-                        if (value != null && !ControlledParameters.has(name)) {
-                            parameters.put(name, value);
-                        }
-                    });
+        for (ConfigSection layer : List.of(dynamic, local)) {
+            mapping(layer, "parameters")
+                    .forEach(
+                            (name, value) -> {
+                                if (value != null && !ControlledParameters.has(name)) {
+                                    parameters.put(name, value);
+                                }
+                            });
         }
-        parameters.putAll(ControlledParameters.inForce(shared, warnings));
+        List<String> warnings = new ArrayList<>();
+        parameters.putAll(ControlledParameters.inForce(mapping(dynamic, "parameters"), warnings));
+        warnings.forEach(local::warn);
         return parameters;
     }
 
-    private static void roleParameters(Map<String, Object> merged, List<String> warnings) {
-        for (String role : PostgresSection.ROLES) {
-            String key = "parameters_" + role;
-            Map<String, Object> overlay = new LinkedHashMap<>();
-            section(merged.get(key), "postgresql." + key)
-                    .forEach(
-                            (name, value) -> {
-                                if (ControlledParameters.has(name)) {
-                                    warnings.add(
-                                            "postgresql."
-                                                    + key
-                                                    + ": "
-                                                    + name
-                                                    + " is ignored because it cannot differ between roles");
-                                } else if (value != null) {
-                                    overlay.put(name, value);
-                                }
-                            });
-            merged.put(key, overlay);
+    private static Map<String, Object> roleParameters(ConfigSection section, String key) {
+        Map<String, Object> parameters = new LinkedHashMap<>(mapping(section, key));
+        for (String name :
+                parameters.keySet().stream().filter(ControlledParameters::has).toList()) {
+            parameters.remove(name);
+            section.warn(
+                    "%s: %s is ignored because it cannot differ between roles"
+                            .formatted(section.pathOf(key), name));
         }
-    }
-
-    /** Recovery settings among the parameters take the place of {@code recovery_conf}. */
-    private static void recovery(Map<String, Object> merged) {
-        Map<String, Object> parameters =
-                new LinkedHashMap<>(section(merged.get("parameters"), "postgresql.parameters"));
-        Map<String, Object> recovery = new LinkedHashMap<>();
-        parameters.forEach(
-                (name, value) -> {
-                    if (PostgresParameters.isRecovery(name)) {
-                        recovery.put(name, value);
-                    }
-                });
-        if (!recovery.isEmpty()) {
-            parameters.keySet().removeAll(recovery.keySet());
-            merged.put("recovery_conf", recovery);
-            merged.put("parameters", parameters);
-        }
+        return parameters;
     }
 }

@@ -105,14 +105,15 @@ public final class PostgresParameters {
         if (PostgresFeature.WAL_KEEP_SIZE.isIn(major)) {
             String converted =
                     segments.map(n -> Long.parseLong(n) * SEGMENT + "MB")
-                            .orElseGet(() -> ControlledParameters.usual("wal_keep_size"));
+                            .orElseGet(() -> ControlledParameters.defaultValue("wal_keep_size"));
             parameters.put("wal_keep_size", size.orElse(converted));
         } else {
             String converted =
                     size.flatMap(text -> GucNumber.integer(text, "MB"))
                             .map(megabytes -> (megabytes + SEGMENT / 2) / SEGMENT)
                             .map(String::valueOf)
-                            .orElseGet(() -> ControlledParameters.usual("wal_keep_segments"));
+                            .orElseGet(
+                                    () -> ControlledParameters.defaultValue("wal_keep_segments"));
             parameters.put("wal_keep_segments", segments.orElse(converted));
         }
     }

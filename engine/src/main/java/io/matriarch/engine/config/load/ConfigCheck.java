@@ -12,33 +12,46 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What was found in a configuration that was read to be checked.
+ * The result of validating a configuration, for {@code --validate-config} and {@code apply}.
  *
  * @param document as it is merged from files and environment
- * @param places where its keys stand
- * @param problems all that is wrong
- * @param remarks one sentence each on what is allowed and perhaps not meant
+ * @param places where its keys are written
+ * @param problems invalid values, refusals and unknown keys
+ * @param warnings about values that are not used as they are written, or are probably mistakes
  * @param config empty if a member could not start with it
  */
 public record ConfigCheck(
         Map<String, Object> document,
         Places places,
         List<Problem> problems,
-        List<String> remarks,
+        List<Problem> warnings,
         Optional<LocalConfig> config) {
     public ConfigCheck {
         problems = List.copyOf(problems);
-        remarks = List.copyOf(remarks);
+        warnings = List.copyOf(warnings);
     }
 
-    /** Of a file that could not be read as one. */
+    /** For a file that could not be read or parsed. */
     public static ConfigCheck unreadable(ConfigException why) {
         return new ConfigCheck(
                 Map.of(),
-                new Places(Map.of(), ""),
+                Places.NONE,
                 List.of(new Problem(Grade.ERROR, "", why.getMessage(), "")),
                 List.of(),
                 Optional.empty());
+    }
+
+    /** The warnings as sentences, except those for a setting that has a problem. */
+    public List<String> remarks() {
+        return remarks(problems);
+    }
+
+    /** The warnings as sentences, except those for a setting with one of these problems. */
+    public List<String> remarks(List<Problem> reported) {
+        return warnings.stream()
+                .filter(it -> !it.isAmong(reported))
+                .map(Problem::toString)
+                .toList();
     }
 
     /** The value at a dotted path, if there is one. */
@@ -50,7 +63,7 @@ public record ConfigCheck(
         return Optional.ofNullable(value);
     }
 
-    /** Likewise, if it is a text that is not empty. */
+    /** The value as text, if it is a scalar that is not empty. */
     public Optional<String> text(String path) {
         return value(path)
                 .filter(Words::isScalar)
@@ -58,7 +71,7 @@ public record ConfigCheck(
                 .filter(text -> !text.isEmpty());
     }
 
-    /** Likewise, as an address. */
+    /** The value as an address, if it is a valid one. */
     public Optional<HostPort> address(String path, int defaultPort) {
         try {
             return text(path).map(text -> HostPort.parseListen(text, defaultPort));
@@ -67,7 +80,7 @@ public record ConfigCheck(
         }
     }
 
-    /** What speaks against a value, on the machine that the member is to run on. */
+    /** A problem that a value has on the member's host. */
     public Problem problem(Grade grade, String path, String why) {
         String shown = value(path).map(Problem::shown).orElse("");
         return new Problem(grade, path, path + " " + shown + " " + why, places.nearest(path));

@@ -2,17 +2,16 @@ package io.matriarch.engine.config.load;
 
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PlugIns;
-import io.matriarch.engine.config.dynamic.ConfigChange;
-import io.matriarch.engine.config.schema.ConfigSchema;
+import io.matriarch.engine.config.dynamic.DynamicCheck;
 import io.matriarch.engine.config.value.Problem;
 import io.matriarch.engine.config.value.YamlText;
 import io.matriarch.spi.Section;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Reads the local configuration: YAML files with the environment merged over them. Every problem
@@ -51,14 +50,8 @@ public final class ConfigLoader {
             Map<String, String> environment,
             boolean strict,
             PlugIns plugIns) {
-        LocalDocument document =
-                new LocalDocument(sources(fileOrDirectory, environment, plugIns).filled(), plugIns);
-        List<Problem> problems = document.problems();
-        if (strict) {
-            document.refuseUnknown(problems);
-        }
-        LocalConfig config = document.member();
-        return new Loaded(config, document.told(problems));
+        ConfigSources sources = sources(fileOrDirectory, environment, plugIns).filled();
+        return new LocalDocument(sources, plugIns).load(strict);
     }
 
     /**
@@ -70,24 +63,7 @@ public final class ConfigLoader {
     public static ConfigCheck check(
             Optional<Path> fileOrDirectory, Map<String, String> environment, PlugIns plugIns) {
         ConfigSources sources = sources(fileOrDirectory, environment, plugIns).filled();
-        LocalDocument document = new LocalDocument(sources, plugIns);
-        List<Problem> problems = new ArrayList<>(document.problems());
-        boolean usable = document.tryParts(problems);
-        if (problems.stream()
-                .noneMatch(
-                        p ->
-                                p.grade() == Problem.Grade.ERROR
-                                        && p.path().startsWith("bootstrap"))) {
-            document.judgeFirstConfiguration();
-        }
-        return new ConfigCheck(
-                document.values(),
-                sources.places(),
-                problems,
-                document.remarks(problems),
-                usable
-                        ? Optional.of(new LocalDocument(sources, plugIns).member())
-                        : Optional.empty());
+        return new LocalDocument(sources, plugIns).check();
     }
 
     /**
@@ -98,13 +74,14 @@ public final class ConfigLoader {
      */
     public static ConfigCheck checkDynamic(Path file) {
         ConfigSources sources = ConfigSources.read(Optional.of(file), Map.of(), Set.of()).filled();
-        List<Problem> problems = ConfigSchema.problemsOfDynamic(sources.values(), sources.places());
-        List<String> remarks = new ArrayList<>(sources.warnings());
-        ConfigChange.warnings(sources.values()).stream()
-                .filter(remark -> problems.stream().noneMatch(p -> p.isTopicOf(remark)))
-                .forEach(remarks::add);
+        DynamicCheck check = DynamicCheck.of(sources.values(), sources.places());
+        List<Problem> warnings =
+                Stream.concat(
+                                sources.warnings().stream().map(Problem::warning),
+                                check.logged().stream())
+                        .toList();
         return new ConfigCheck(
-                sources.values(), sources.places(), problems, remarks, Optional.empty());
+                sources.values(), sources.places(), check.problems(), warnings, Optional.empty());
     }
 
     /** Like the other, without plug-ins of one's own and with the file's own store. */
@@ -166,7 +143,7 @@ public final class ConfigLoader {
             PlugIns plugIns) {
         LocalDocument document =
                 new LocalDocument(sources(fileOrDirectory, environment, plugIns), plugIns);
-        return new Loaded(document.tool(cluster, store, namespace), List.of());
+        return new Loaded(document.ctl(cluster, store, namespace), List.of());
     }
 
     private static ConfigSources sources(

@@ -3,8 +3,8 @@ package io.matriarch.engine.config.load;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.declared.Declarations;
-import io.matriarch.engine.config.schema.ConfigSchema;
-import io.matriarch.engine.config.schema.YamlSection;
+import io.matriarch.engine.config.schema.ConfigSection;
+import io.matriarch.engine.config.schema.ConfigValidator;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.NearMiss;
 import io.matriarch.spi.Section;
@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 
 /** Finds the one section of the document that names the store. */
 final class DcsSection {
-    private final YamlSection top;
+    private final ConfigSection top;
     private final PlugIns plugIns;
     private final Set<String> names;
 
-    DcsSection(YamlSection top, PlugIns plugIns) {
+    DcsSection(ConfigSection top, PlugIns plugIns) {
         this.top = top;
         this.plugIns = plugIns;
         this.names = names(plugIns);
@@ -37,7 +37,7 @@ final class DcsSection {
         names.addAll(plugIns.names());
         // A folder may have any name, and must not make a section of something else a store's.
         Set<String> folders = new TreeSet<>(plugIns.unusable().keySet());
-        folders.removeAll(ConfigSchema.withoutStores());
+        folders.removeAll(ConfigValidator.keysExceptStores());
         names.addAll(folders);
         return names;
     }
@@ -94,7 +94,7 @@ final class DcsSection {
                                         .map(
                                                 name ->
                                                         "; "
-                                                                + top.told(
+                                                                + top.message(
                                                                         key,
                                                                         ": did you mean "
                                                                                 + name
@@ -107,7 +107,7 @@ final class DcsSection {
         return top.values().entrySet().stream()
                 .filter(each -> each.getValue() == null || each.getValue() instanceof Map)
                 .map(Map.Entry::getKey)
-                .filter(key -> NearMiss.nearest(key, ConfigSchema.withoutStores()).isEmpty())
+                .filter(key -> NearMiss.nearest(key, ConfigValidator.keysExceptStores()).isEmpty())
                 .map(key -> "; no DCS plug-in named '" + key + "' (" + top.place(key) + ")")
                 .reduce(String::concat);
     }

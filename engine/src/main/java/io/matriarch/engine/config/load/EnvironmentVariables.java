@@ -1,6 +1,7 @@
 package io.matriarch.engine.config.load;
 
 import io.matriarch.engine.config.declared.Declarations;
+import io.matriarch.engine.config.declared.Setting.Rule;
 import io.matriarch.engine.config.declared.Type.Kind;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.GucNumber;
@@ -220,7 +221,7 @@ final class EnvironmentVariables {
                                 .forEach(
                                         setting ->
                                                 add(paths, prefix, section + ".", setting.key())));
-        Stream.concat(Declarations.OWN_OF_MEMBER.stream(), Stream.of("bin_dir"))
+        Stream.concat(Declarations.keys("postgresql", Rule.LOCAL).stream(), Stream.of("bin_dir"))
                 .filter(key -> !key.equals("authentication"))
                 .forEach(key -> add(paths, "POSTGRESQL_", "postgresql.", key));
         paths.put("LOGLEVEL", "log.level");

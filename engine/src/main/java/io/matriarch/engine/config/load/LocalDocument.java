@@ -1,23 +1,28 @@
 package io.matriarch.engine.config.load;
 
 import io.matriarch.engine.config.BootstrapConfig;
+import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.LocalConfig;
+import io.matriarch.engine.config.LogConfig;
 import io.matriarch.engine.config.PlugIns;
+import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.RestApiConfig;
+import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.config.WatchdogConfig.Mode;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.dynamic.AccessRules;
 import io.matriarch.engine.config.dynamic.CommandOptions;
 import io.matriarch.engine.config.dynamic.ConfigChange;
+import io.matriarch.engine.config.dynamic.DynamicCheck;
 import io.matriarch.engine.config.dynamic.PostgresSettings;
-import io.matriarch.engine.config.dynamic.SettingsWithoutEffect;
-import io.matriarch.engine.config.schema.ConfigSchema;
-import io.matriarch.engine.config.schema.YamlSection;
+import io.matriarch.engine.config.schema.ConfigSection;
+import io.matriarch.engine.config.schema.ConfigValidator;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.IpLiteral;
 import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.config.value.Problem.Grade;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.Scope;
@@ -27,149 +32,142 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** A merged local document, read part by part. What is allowed and odd is remembered. */
+/**
+ * Reads a member's configuration after its files and the environment have been merged. Startup and
+ * validation run the same pass, and differ only in what they report. Use an instance once.
+ */
 final class LocalDocument {
     private static final String RESERVED = "__patroni_strict_sync_replica_placeholder__";
 
     private final ConfigSources sources;
-    private final YamlSection top;
+    private final ConfigSection top;
     private final DcsSection stores;
-    private final List<String> warnings = new ArrayList<>();
+    private final List<ConfigException> refusals = new ArrayList<>();
 
     LocalDocument(ConfigSources sources, PlugIns plugIns) {
         this.sources = sources;
-        this.top = new YamlSection("", OldShapes.renewed(sources.values()), sources.places());
+        this.top = ConfigSection.local(OldShapes.renewed(sources.values()), sources.places());
         this.stores = new DcsSection(top, plugIns);
+        sources.warnings().forEach(top::warn);
     }
 
-    Map<String, Object> values() {
-        return top.values();
-    }
-
-    /** What is not as it is declared. */
-    List<Problem> problems() {
-        return ConfigSchema.problems(top.values(), sources.places(), stores.keys());
-    }
-
-    void refuseUnknown(List<Problem> problems) {
+    /**
+     * The configuration with which a member starts.
+     *
+     * @param strict makes an unknown key an error
+     * @throws ConfigException for the first setting that prevents the start
+     */
+    ConfigLoader.Loaded load(boolean strict) {
+        List<Problem> problems = ConfigValidator.validate(top, stores.keys());
         String unknown =
                 problems.stream()
-                        .filter(problem -> problem.grade() == Problem.Grade.UNKNOWN)
+                        .filter(problem -> problem.grade() == Grade.UNKNOWN)
                         .map(Problem::toString)
                         .collect(Collectors.joining("; "));
-        if (!unknown.isEmpty()) {
-            // If one of them was meant to be the store's section, this tells more of it.
+        if (strict && !unknown.isEmpty()) {
+            // If an unknown key was meant to be the DCS section, this error says more.
             stores.only();
             throw new ConfigException(unknown);
         }
+        LocalConfig config = member().orElseThrow(() -> refusals.get(0));
+        // A warning replaces the error for the same setting, because it says what is used instead.
+        List<Problem> warnings = top.warnings();
+        Stream<Problem> others = problems.stream().filter(problem -> !problem.isAmong(warnings));
+        return new ConfigLoader.Loaded(
+                config, Stream.concat(others, warnings.stream()).map(Problem::toString).toList());
     }
 
-    /** Who reads a value says more of it: what is used instead. */
-    List<String> told(List<Problem> problems) {
-        List<String> remarks = remarks();
-        List<String> told = new ArrayList<>();
-        problems.stream()
-                .filter(problem -> remarks.stream().noneMatch(problem::isTopicOf))
-                .map(Problem::toString)
-                .forEach(told::add);
-        told.addAll(remarks);
-        return told;
-    }
-
-    /** Values that are allowed each, and do not go together. */
-    void judgeFirstConfiguration() {
-        Map<String, Object> first = top.section("bootstrap").section("dcs").values();
-        List<String> remarks = new ArrayList<>(ConfigChange.warnings(first));
-        remarks.removeAll(SettingsWithoutEffect.sentences(first));
-        remarks.removeAll(ConfigChange.unknownKeys(first));
-        remarks.forEach(remark -> warnings.add(Declarations.DYNAMIC + ": " + remark));
-    }
-
-    private List<String> remarks() {
-        List<String> remarks = new ArrayList<>(sources.warnings());
-        remarks.addAll(SettingsWithoutEffect.sentences(top.values(), sources.places()));
-        remarks.addAll(warnings);
-        return remarks;
-    }
-
-    /** Those that say more than the problems do. */
-    List<String> remarks(List<Problem> problems) {
-        return remarks().stream()
-                .filter(remark -> problems.stream().noneMatch(p -> p.isTopicOf(remark)))
-                .toList();
-    }
-
-    /**
-     * Reads all parts, each apart from the others.
-     *
-     * @param problems gets what was refused and is not among them
-     * @return whether nothing was
-     */
-    boolean tryParts(List<Problem> problems) {
-        boolean usable = true;
-        for (Runnable part : parts()) {
-            try {
-                part.run();
-            } catch (ConfigException e) {
-                usable = false;
-                String path = e.path();
-                if (path.isEmpty() || problems.stream().noneMatch(p -> p.path().equals(path))) {
-                    problems.add(new Problem(Problem.Grade.ERROR, path, e.getMessage(), ""));
-                }
+    /** All problems, for validation. */
+    ConfigCheck check() {
+        List<Problem> problems = new ArrayList<>(ConfigValidator.validate(top, stores.keys()));
+        Optional<LocalConfig> config = member();
+        for (Problem error : refusals.stream().map(Problem::of).toList()) {
+            if (!error.isAmong(problems.stream().filter(Problem::isError).toList())) {
+                problems.add(error);
             }
         }
-        return usable;
+        if (problems.stream().noneMatch(it -> it.isError() && it.path().startsWith("bootstrap"))) {
+            DynamicCheck.of(top.section("bootstrap").section("dcs").values())
+                    .logged()
+                    .forEach(remark -> top.warn(Declarations.DYNAMIC + ": " + remark));
+        }
+        return new ConfigCheck(top.values(), sources.places(), problems, top.warnings(), config);
     }
 
-    private List<Runnable> parts() {
-        return List.of(
-                this::name,
-                this::site,
-                () -> scope(Optional.empty(), Optional.empty()),
-                this::refuseCitus,
-                this::warnAboutDynamicKeys,
-                this::restapi,
-                () -> RestSections.ctl(top.section("ctl"), top.section("restapi")),
-                stores::only,
-                this::bootstrap,
-                () -> postgresql(required("postgresql")),
-                () -> TagRules.published(top.section("tags"), warnings),
-                () -> watchdog(top.section("watchdog")),
-                () -> PoolersSection.read(top.section("poolers")),
-                () -> RestoreSection.read(top.section("restore")),
-                () -> LogSection.read(top.section("log"), warnings));
-    }
-
-    /**
-     * The configuration of a member.
-     *
-     * @throws ConfigException for the first thing that it cannot do without
-     */
-    LocalConfig member() {
-        String name = name();
-        Scope scope = scope(Optional.empty(), Optional.empty());
-        refuseCitus();
+    /** Reads every section, even after a refusal. Empty if there was one. */
+    private Optional<LocalConfig> member() {
+        String name = attempt(this::name);
+        Optional<String> site = attempt(this::site);
+        Scope scope = attempt(() -> scope(Optional.empty(), Optional.empty()));
+        attempt(this::withoutCitus);
         warnAboutDynamicKeys();
-        RestApiConfig restapi = restapi();
-        Section dcs = stores.only();
-        PostgresConfig postgresql = postgresql(required("postgresql"));
+        RestApiConfig restapi = attempt(() -> RestSections.ofMember(required("restapi", "listen")));
+        CtlConfig ctl = attempt(() -> RestSections.ctl(top.section("ctl"), top.section("restapi")));
+        Section dcs = attempt(stores::only);
+        Optional<BootstrapConfig> bootstrap = attempt(() -> bootstrap(top.section("bootstrap")));
+        PostgresConfig postgresql =
+                attempt(() -> postgresql(required("postgresql", "listen and data_dir")));
+        Tags tags = attempt(() -> TagRules.published(top.section("tags")));
+        WatchdogConfig watchdog = attempt(() -> watchdog(top.section("watchdog")));
+        Optional<PoolersConfig> poolers =
+                attempt(() -> PoolersSection.read(top.section("poolers")));
+        Optional<RestoreConfig> restore =
+                attempt(() -> RestoreSection.read(top.section("restore")));
+        LogConfig log = attempt(() -> LogSection.read(top.section("log")));
+        if (!refusals.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new LocalConfig(
+                        name,
+                        scope,
+                        Optional.of(restapi),
+                        ctl,
+                        dcs,
+                        bootstrap,
+                        Optional.of(postgresql),
+                        tags,
+                        watchdog,
+                        log,
+                        top.section("postgresql").values(),
+                        poolers,
+                        restore,
+                        site,
+                        Map.of()));
+    }
+
+    /** Returns null after a refusal, which it records. */
+    private <T> T attempt(Supplier<T> reader) {
+        try {
+            return reader.get();
+        } catch (ConfigException e) {
+            refusals.add(e);
+            return null;
+        }
+    }
+
+    /** The configuration of {@code matriarchctl}, whose arguments override the file. */
+    LocalConfig ctl(Optional<String> cluster, Optional<Section> store, Optional<String> namespace) {
+        Section dcs = store.orElseGet(stores::only);
         return new LocalConfig(
-                name,
-                scope,
-                Optional.of(restapi),
+                top.text("name").orElse(""),
+                scope(cluster, namespace),
+                RestSections.ofCtl(top.section("restapi")),
                 RestSections.ctl(top.section("ctl"), top.section("restapi")),
                 dcs,
-                bootstrap(),
-                Optional.of(postgresql),
-                TagRules.published(top.section("tags"), warnings),
-                watchdog(top.section("watchdog")),
-                LogSection.read(top.section("log"), warnings),
+                Optional.empty(),
+                Optional.empty(),
+                Tags.NONE,
+                WatchdogConfig.OFF,
+                LogSection.read(top.section("log")),
                 top.section("postgresql").values(),
-                PoolersSection.read(top.section("poolers")),
-                RestoreSection.read(top.section("restore")),
-                site(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Map.of());
     }
 
@@ -190,171 +188,105 @@ final class LocalDocument {
         return top.text("site");
     }
 
-    private void refuseCitus() {
+    private Scope scope(Optional<String> cluster, Optional<String> namespace) {
+        String scope =
+                cluster.or(() -> top.text("scope"))
+                        // Slashes alone would name the directory of all clusters.
+                        .filter(text -> !text.replace("/", "").isBlank())
+                        .orElseThrow(() -> top.missing("scope", "the name of the cluster"));
+        return new Scope(namespace.orElseGet(() -> top.textOrDefault("namespace")), scope);
+    }
+
+    private ConfigSection withoutCitus() {
         if (!top.section("citus").values().isEmpty()) {
             throw top.refused(
                     "citus",
                     " is not supported: all Citus groups would share the same keys in the DCS; remove the section, or keep this cluster on Patroni");
         }
+        return top;
     }
 
-    private RestApiConfig restapi() {
-        YamlSection section = required("restapi");
-        RestApiConfig restapi = RestSections.restapi(section);
-        RestSections.checkClientVerification(section, restapi, warnings);
-        if (restapi.password().filter(String::isEmpty).isPresent()) {
-            warnings.add(
-                    section.told(
-                            "authentication",
-                            ": the password is empty, so the user name alone gives access; set a password"));
-        }
-        if (restapi.connectAddress().isEveryAddress()) {
-            warnings.add(
-                    section.told(
-                            "connect_address",
-                            " is "
-                                    + restapi.connectAddress()
-                                    + ", which other members cannot connect to; set it to a host:port of this node"));
-        }
-        return restapi;
-    }
-
-    /** The configuration of the command-line tool, whose arguments win. */
-    LocalConfig tool(
-            Optional<String> cluster, Optional<Section> store, Optional<String> namespace) {
-        Section dcs = store.orElseGet(stores::only);
-        return new LocalConfig(
-                top.text("name").orElse(""),
-                scope(cluster, namespace),
-                RestSections.ofTool(top.section("restapi")),
-                RestSections.ctl(top.section("ctl"), top.section("restapi")),
-                dcs,
-                Optional.empty(),
-                Optional.empty(),
-                Tags.NONE,
-                WatchdogConfig.OFF,
-                LogSection.read(top.section("log"), new ArrayList<>()),
-                top.section("postgresql").values(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Map.of());
-    }
-
-    private Scope scope(Optional<String> cluster, Optional<String> namespace) {
-        String scope =
-                cluster.or(() -> top.text("scope"))
-                        // Slashes alone would name the folder of all clusters.
-                        .filter(text -> !text.replace("/", "").isBlank())
-                        .orElseThrow(() -> top.missing("scope", "the name of the cluster"));
-        return new Scope(
-                namespace.or(() -> top.text("namespace")).orElse(top.usual("namespace")), scope);
-    }
-
-    private YamlSection required(String key) {
-        YamlSection section = top.section(key);
-        if (section.values().isEmpty()) {
+    private ConfigSection required(String key, String settings) {
+        if (top.section(key).values().isEmpty()) {
             throw new ConfigException(
                     key,
-                    "section "
-                            + key
-                            + " is missing; add it, with at least "
-                            + (key.equals("restapi") ? "listen" : "listen and data_dir")
-                            + (" (" + sources.places().otherwise() + ")"));
+                    "section %s is missing; add it, with at least %s (%s)"
+                            .formatted(key, settings, sources.places().otherwise()));
         }
-        return section;
+        return top.section(key);
     }
 
     private void warnAboutDynamicKeys() {
-        top.values().keySet().stream()
-                .filter(ConfigSchema.dynamicKeys()::contains)
-                .filter(key -> !key.equals("postgresql"))
-                .forEach(
-                        key ->
-                                warnings.add(
-                                        top.told(
-                                                key,
-                                                " belongs to the dynamic configuration and is"
-                                                        + " ignored here; set it with edit-config"
-                                                        + " (for a new cluster in"
-                                                        + " bootstrap.dcs)")));
-    }
-
-    private PostgresConfig postgresql(YamlSection section) {
-        PostgresSettings.Effective effective =
-                PostgresSettings.merge(section.values(), sources.places(), Map.of());
-        warnings.addAll(effective.warnings());
-        ConfigChange.unwritable(Map.of("postgresql", section.values()))
-                .forEach(name -> warnings.add(ConfigChange.unwritable(name)));
-        if (section.text("virtual_ip").filter(it -> IpLiteral.parse(it).isEmpty()).isPresent()) {
-            throw new ConfigException(
-                    "postgresql.virtual_ip",
-                    section.told("virtual_ip", " must be an IP address without a prefix length"));
+        for (String key : top.values().keySet()) {
+            if (Declarations.at(key).isEmpty()
+                    && Declarations.section(Declarations.DYNAMIC).containsKey(key)) {
+                top.warnAbout(
+                        key,
+                        " belongs to the dynamic configuration and is ignored here; set it with edit-config (for a new cluster in bootstrap.dcs)");
+            }
         }
-        return effective.config();
     }
 
-    private Optional<BootstrapConfig> bootstrap() {
-        YamlSection section = top.section("bootstrap");
+    private static PostgresConfig postgresql(ConfigSection section) {
+        PostgresConfig config = PostgresSettings.withoutDynamic(section);
+        ConfigChange.unwritable(Map.of("postgresql", section.values()))
+                .forEach(name -> section.warn(ConfigChange.unwritable(name)));
+        if (section.text("virtual_ip").filter(it -> IpLiteral.parse(it).isEmpty()).isPresent()) {
+            throw section.refused("virtual_ip", " must be an IP address without a prefix length");
+        }
+        return config;
+    }
+
+    private static Optional<BootstrapConfig> bootstrap(ConfigSection section) {
         if (section.values().isEmpty()) {
             return Optional.empty();
         }
         if (section.has("users")) {
-            warnings.add(
-                    section.told(
-                            "users",
-                            " is not supported and is ignored; create roles in"
-                                    + " bootstrap.post_bootstrap"));
+            section.warnAbout(
+                    "users",
+                    " is not supported and is ignored; create roles in bootstrap.post_bootstrap");
         }
-        String method = section.usually("method");
-        Map<String, Object> methodSection =
-                method.equals("initdb") ? Map.of() : section.section(method).values();
-        // As with the peer, a method without a command is initdb.
-        boolean custom = methodSection.get("command") != null;
+        String method = section.textOrDefault("method");
+        // As in Patroni, a method without a command is initdb.
+        boolean custom = !method.equals("initdb") && section.section(method).has("command");
         return Optional.of(
                 new BootstrapConfig(
                         section.section("dcs").values(),
                         custom ? method : "initdb",
-                        custom ? methodSection : Map.of(),
+                        custom ? section.section(method).values() : Map.of(),
                         CommandOptions.initdb(section.values().get("initdb")),
-                        AccessRules.normalised(
-                                section.lines("pg_hba"), section.told("pg_hba", ""), warnings),
-                        section.textUnlessOff("post_bootstrap")
-                                .or(() -> section.textUnlessOff("post_init"))));
+                        AccessRules.read(section, "pg_hba", section.message("pg_hba", "")),
+                        section.text("post_bootstrap").or(() -> section.text("post_init"))));
     }
 
-    private WatchdogConfig watchdog(YamlSection section) {
-        if (section.text("device").filter(path -> !path.startsWith("/")).isPresent()) {
+    private static WatchdogConfig watchdog(ConfigSection section) {
+        String device = section.textOrDefault("device");
+        if (!device.startsWith("/")) {
             throw section.wrong("device", "a path that begins with /");
         }
         return new WatchdogConfig(
-                section.value("mode").map(this::watchdogMode).orElse(Mode.AUTOMATIC),
-                section.usually("device"),
+                watchdogMode(section),
+                device,
                 (int) section.integer("safety_margin"),
                 section.word("driver").equals("testing"));
     }
 
-    private Mode watchdogMode(Object written) {
-        switch (written.toString().trim().toLowerCase(Locale.ROOT)) {
-            case "":
-            case "automatic":
-            case "auto":
-                return Mode.AUTOMATIC;
-            case "required":
-            case "require":
-                return Mode.REQUIRED;
-            case "disable":
-            case "disabled":
-                return Mode.OFF;
-            default:
-                if (!Words.flag(written).equals(Optional.of(false))) {
-                    warnings.add(
-                            "Watchdog mode "
-                                    + written
-                                    + " not recognized, disabling watchdog; set watchdog.mode to"
-                                    + " automatic, required or off");
+    /** As in Patroni, any unknown value turns the watchdog off. */
+    private static Mode watchdogMode(ConfigSection section) {
+        String mode = section.has("mode") ? section.values().get("mode").toString() : "";
+        return switch (mode.trim().toLowerCase(Locale.ROOT)) {
+            case "", "automatic", "auto" -> Mode.AUTOMATIC;
+            case "required", "require" -> Mode.REQUIRED;
+            case "disable", "disabled" -> Mode.OFF;
+            default -> {
+                if (Words.flag(mode).orElse(true)) {
+                    String text =
+                            "Watchdog mode %s not recognized, disabling watchdog; set watchdog.mode to automatic, required or off"
+                                    .formatted(mode);
+                    section.warn(new Problem(Grade.WARNING, section.pathOf("mode"), text, ""));
                 }
-                return Mode.OFF;
-        }
+                yield Mode.OFF;
+            }
+        };
     }
 }

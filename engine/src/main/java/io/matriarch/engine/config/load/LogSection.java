@@ -1,15 +1,14 @@
 package io.matriarch.engine.config.load;
 
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.LogConfig;
 import io.matriarch.engine.config.LogFormat;
-import io.matriarch.engine.config.schema.YamlSection;
-import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.config.declared.Declarations;
+import io.matriarch.engine.config.declared.Setting;
+import io.matriarch.engine.config.schema.ConfigSection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Reads the section {@code log}. */
@@ -20,9 +19,9 @@ final class LogSection {
 
     private LogSection() {}
 
-    static LogConfig read(YamlSection section, List<String> warnings) {
+    static LogConfig read(ConfigSection section) {
         Map<String, String> loggers = new LinkedHashMap<>();
-        YamlSection levels = section.section("loggers");
+        ConfigSection levels = section.section("loggers");
         levels.values().keySet().forEach(name -> loggers.put(name, level(levels, name)));
         return new LogConfig(
                 level(section, "level"),
@@ -32,48 +31,40 @@ final class LogSection {
                 (int) section.integer("file_num"),
                 number(section, "mode"),
                 number(section, "max_queue_size"),
-                section.allowed("deduplicate_heartbeat_logs")
-                        .flatMap(Words::flag)
-                        .filter(deduplicate -> !deduplicate)
-                        .isPresent(),
-                look(section, warnings));
+                !section.flag("deduplicate_heartbeat_logs"),
+                look(section));
     }
 
-    private static OptionalInt number(YamlSection section, String key) {
-        return section.allowed(key)
-                .flatMap(Words::rounded)
+    private static OptionalInt number(ConfigSection section, String key) {
+        return section.optional(key, Long.class)
                 .map(number -> OptionalInt.of((int) Math.min(Integer.MAX_VALUE, number)))
                 .orElse(OptionalInt.empty());
     }
 
-    private static LogConfig.Look look(YamlSection section, List<String> warnings) {
+    private static LogConfig.Look look(ConfigSection section) {
         boolean json = section.word("type").equals("json");
-        Optional<Object> format = section.allowed("format");
-        if (!json && format.filter(List.class::isInstance).isPresent()) {
-            warnings.add(
-                    section.told(
-                            "format",
-                            " is a list, which requires log.type json; using the default format"));
-            format = Optional.empty();
+        LogFormat format = section.value("format", LogFormat.class);
+        if (!json
+                && section.values().get("format") instanceof List
+                && section.parsed("format").usable()) {
+            section.warnAbout(
+                    "format", " is a list, which requires log.type json; using the default format");
+            format = LogFormat.usual();
         }
         return new LogConfig.Look(
                 json,
-                format.map(LogFormat::parse).orElseGet(LogFormat::usual),
-                section.allowed("dateformat").map(Object::toString).filter(text -> !text.isEmpty()),
-                section.allowed("static_fields")
-                        .map(fields -> Json.keyed((Map<?, ?>) fields))
-                        .orElse(Map.of()),
-                section.allowed("traceback_level")
-                        .filter(level -> level.toString().equalsIgnoreCase("DEBUG"))
-                        .isPresent());
+                format,
+                section.text("dateformat"),
+                section.section("static_fields").values(),
+                section.word("traceback_level").equals("debug"));
     }
 
-    private static String level(YamlSection section, String key) {
-        Optional<String> numbered = section.value(key).map(NUMBERED_LEVELS::get);
-        if (numbered.isPresent()) {
-            return numbered.get();
+    private static String level(ConfigSection section, String key) {
+        if (section.has(key) && NUMBERED_LEVELS.containsKey(section.values().get(key))) {
+            return NUMBERED_LEVELS.get(section.values().get(key));
         }
-        String level = section.wordOf("log.level", key).toUpperCase(Locale.ROOT);
+        Setting setting = Declarations.at("log.level").orElseThrow();
+        String level = section.word(key, setting, setting.defaultValue()).toUpperCase(Locale.ROOT);
         return switch (level) {
             case "WARN" -> "WARNING";
             case "FATAL" -> "CRITICAL";

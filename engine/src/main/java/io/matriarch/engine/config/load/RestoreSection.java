@@ -1,8 +1,7 @@
 package io.matriarch.engine.config.load;
 
 import io.matriarch.engine.config.RestoreConfig;
-import io.matriarch.engine.config.schema.YamlSection;
-import io.matriarch.engine.config.value.GucNumber;
+import io.matriarch.engine.config.schema.ConfigSection;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -11,7 +10,7 @@ import java.util.Optional;
 final class RestoreSection {
     private RestoreSection() {}
 
-    static Optional<RestoreConfig> read(YamlSection section) {
+    static Optional<RestoreConfig> read(ConfigSection section) {
         if (section.values().isEmpty()) {
             return Optional.empty();
         }
@@ -30,7 +29,7 @@ final class RestoreSection {
                         tool,
                         command.orElse(word),
                         section.text("name"),
-                        section.lines("options"),
+                        section.list("options"),
                         section.text("restore_command"),
                         time(section, "backup_max_age"),
                         time(section, "backup_retention"),
@@ -38,14 +37,7 @@ final class RestoreSection {
     }
 
     /** Empty for 0. */
-    private static Optional<Duration> time(YamlSection section, String key) {
-        long seconds =
-                GucNumber.integer(section.usually(key), "s")
-                        .filter(it -> it >= 0)
-                        .orElseThrow(
-                                () ->
-                                        section.wrong(
-                                                key, "a number of seconds, or a time such as 7d"));
-        return Optional.of(Duration.ofSeconds(seconds)).filter(time -> !time.isZero());
+    private static Optional<Duration> time(ConfigSection section, String key) {
+        return Optional.of(Duration.ofSeconds(section.integer(key))).filter(time -> !time.isZero());
     }
 }

@@ -1,6 +1,6 @@
 package io.matriarch.engine.config.load;
 
-import io.matriarch.engine.config.schema.YamlSection;
+import io.matriarch.engine.config.schema.ConfigSection;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Tags;
 import java.util.List;
@@ -20,13 +20,13 @@ final class TagRules {
      * The well-known flags are published only if they are set, or if the priority that says the
      * same thing is there too; everything else is published as it is.
      */
-    static Tags published(YamlSection section, List<String> warnings) {
+    static Tags published(ConfigSection section) {
         Map<String, Object> written = new TreeMap<>();
         section.values()
                 .forEach(
                         (name, value) -> {
                             if (value != null) {
-                                written.put(name, meant(section, name, value, warnings));
+                                written.put(name, meant(section, name, value));
                             }
                         });
         Map<String, Object> tags = new TreeMap<>();
@@ -36,8 +36,8 @@ final class TagRules {
                         tags.put(name, value);
                     }
                 });
-        conflict(written, "nofailover", "failover_priority", warnings);
-        conflict(written, "nosync", "sync_priority", warnings);
+        conflict(written, "nofailover", "failover_priority", section);
+        conflict(written, "nosync", "sync_priority", section);
         return new Tags(tags);
     }
 
@@ -45,40 +45,27 @@ final class TagRules {
      * To members of the peer any text of a flag is yes, {@code "off"} too. So that all judge alike,
      * a boolean is published where a word for one was written.
      */
-    private static Object meant(
-            YamlSection section, String name, Object value, List<String> warnings) {
+    private static Object meant(ConfigSection section, String name, Object value) {
         if (PRIORITIES.contains(name) && Words.integer(value).isEmpty()) {
-            warnings.add(
-                    told(
-                            section,
-                            name,
-                            value,
-                            " is not an integer and is treated as 1; correct it"));
+            warn(section, name, " is not an integer and is treated as 1; correct it");
         }
         if (!FLAGS.contains(name) || !(value instanceof String text) || text.isEmpty()) {
             return value;
         }
         Optional<Boolean> flag = Words.flag(text);
         if (flag.isEmpty()) {
-            warnings.add(
-                    told(
-                            section,
-                            name,
-                            value,
-                            " is not a boolean and is treated as on; write on or off"));
+            warn(section, name, " is not a boolean and is treated as on; write on or off");
         } else if (!flag.get()) {
-            warnings.add(
-                    told(
-                            section,
-                            name,
-                            value,
-                            " is a string and is treated as off; write it without quotes, because Patroni treats any string as on"));
+            warn(
+                    section,
+                    name,
+                    " is a string and is treated as off; write it without quotes, because Patroni treats any string as on");
         }
         return flag.orElse(true);
     }
 
-    private static String told(YamlSection section, String name, Object value, String what) {
-        return section.told(name, ": '" + value + "'" + what);
+    private static void warn(ConfigSection section, String name, String text) {
+        section.warnAbout(name, ": '" + section.values().get(name) + "'" + text);
     }
 
     private static boolean keeps(String name, Object value, Map<String, Object> written) {
@@ -94,7 +81,7 @@ final class TagRules {
     }
 
     private static void conflict(
-            Map<String, Object> written, String flag, String priority, List<String> warnings) {
+            Map<String, Object> written, String flag, String priority, ConfigSection section) {
         Object excluded = written.get(flag);
         Object rank = written.get(priority);
         if (excluded == null || rank == null) {
@@ -102,7 +89,7 @@ final class TagRules {
         }
         boolean wanted = Words.integer(rank).orElse(1L) > 0;
         if (isSet(excluded) == wanted) {
-            warnings.add(
+            section.warn(
                     "Conflicting configuration between "
                             + (flag + ": " + Words.text(excluded))
                             + (" and " + priority + ": " + Words.text(rank))

@@ -1,2 +1,2 @@
-/** Validates a document against the declared settings. */
+/** Parses and validates a document according to the declared settings. */
 package io.matriarch.engine.config.schema;

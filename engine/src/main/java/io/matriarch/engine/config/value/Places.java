@@ -10,6 +10,9 @@ import java.util.Map;
  * @param otherwise what to say for a key that has no place of its own
  */
 public record Places(Map<String, String> byPath, String otherwise) {
+    /** For a document that is not in a file. */
+    public static final Places NONE = new Places(Map.of(), "");
+
     public Places {
         byPath = Map.copyOf(byPath);
     }
@@ -26,13 +29,6 @@ public record Places(Map<String, String> byPath, String otherwise) {
             known = known.substring(0, known.lastIndexOf('.'));
         }
         return of(known);
-    }
-
-    /** The same for who looks for the keys with this prefix. */
-    public Places below(String prefix) {
-        Map<String, String> moved = new HashMap<>();
-        byPath.forEach((path, place) -> moved.put(prefix + path, place));
-        return new Places(moved, otherwise);
     }
 
     /** The other's places win. */

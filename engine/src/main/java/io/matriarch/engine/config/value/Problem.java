@@ -2,7 +2,6 @@ package io.matriarch.engine.config.value;
 
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -27,11 +26,6 @@ public record Problem(Grade grade, String path, String text, String place) {
         return new Problem(Grade.ERROR, path, path + " " + value + " " + why, place);
     }
 
-    /** Something to know that keeps nothing from working. */
-    public static Problem odd(String path, String text, String place) {
-        return new Problem(Grade.WARNING, path, path + ": " + text, place);
-    }
-
     /** A value as the peer prints it. */
     public static String shown(Object value) {
         if (value instanceof List<?> items) {
@@ -43,20 +37,22 @@ public record Problem(Grade grade, String path, String text, String place) {
         return value instanceof Map ? "{...}" : Secrets.masked(Words.text(value));
     }
 
-    /** Whether a sentence is about the same setting. */
-    public boolean isTopicOf(String remark) {
-        // A short name is a word of its own in many a sentence; a sentence about it begins with it.
-        String begin = path.contains(".") ? "(^| )" : "^";
-        return !path.isEmpty()
-                && Pattern.compile(begin + Pattern.quote(path) + "(?![\\w-]|\\.\\w)")
-                        .matcher(remark)
-                        .find();
+    /** A warning that is not about a single setting. */
+    public static Problem warning(String text) {
+        return new Problem(Grade.WARNING, "", text, "");
     }
 
-    /** The same for who writes the setting without this prefix. */
-    public Problem without(String prefix) {
-        return new Problem(
-                grade, path.substring(prefix.length()), text.substring(prefix.length()), place);
+    public static Problem of(ConfigException refusal) {
+        return new Problem(Grade.ERROR, refusal.path(), refusal.getMessage(), "");
+    }
+
+    public boolean isError() {
+        return grade == Grade.ERROR;
+    }
+
+    /** Whether one of the others is about the same setting. */
+    public boolean isAmong(List<Problem> others) {
+        return !path.isEmpty() && others.stream().anyMatch(other -> other.path.equals(path));
     }
 
     @Override

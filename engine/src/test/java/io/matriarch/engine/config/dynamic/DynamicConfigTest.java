@@ -204,7 +204,7 @@ class DynamicConfigTest {
                     {"mode":"of"}                            | OBSERVE  | 40 | primary_health.mode
                     {"timeout":1}                            | FAILOVER | 40 | primary_health.timeout
                     {"timeout":"1min"}                       | FAILOVER | 40 | primary_health.timeout
-                    "observe"                                | FAILOVER | 40 | must be a section
+                    "observe"                                | FAILOVER | 40 | must be a mapping
                     """)
     void primaryHealthDefaultsToTheLongLease(
             String section, PrimaryHealth.Mode mode, int seconds, String warning) {

@@ -121,6 +121,7 @@ class PostgresSettingsTest {
                                 Map.of(
                                         "postgresql",
                                         Map.of("parameters", Map.of("Data_Directory", "/x")))))
+                .map(Object::toString)
                 .containsExactly(
                         "postgresql parameter data_directory is ignored: it is derived from each member's configuration file");
     }

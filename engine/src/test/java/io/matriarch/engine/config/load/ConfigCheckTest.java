@@ -119,7 +119,7 @@ class ConfigCheckTest {
         assertThat(loaded.config().log().mostWaiting()).isEmpty();
         assertThat(loaded.warnings())
                 .hasSize(2)
-                .anyMatch(line -> line.startsWith("log.max_queue_size many is not an integer"))
+                .anyMatch(line -> line.startsWith("log.max_queue_size must be a whole number"))
                 .anyMatch(line -> line.contains("is treated as on"));
     }
 

@@ -3,7 +3,8 @@ package io.matriarch.engine.config.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.engine.config.schema.ConfigSchema;
+import io.matriarch.engine.config.schema.ConfigSection;
+import io.matriarch.engine.config.schema.ConfigValidator;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.config.value.Problem;
@@ -88,9 +89,8 @@ class DocumentedSettingsTest {
     }
 
     private static List<Problem> unknown(String store, String key) {
-        return ConfigSchema.problems(
-                        Map.of(store, Map.of(key, ANY)),
-                        new Places(Map.of(), "file"),
+        return ConfigValidator.validate(
+                        ConfigSection.local(Map.of(store, Map.of(key, ANY)), Places.NONE),
                         Map.of(store, Set.of()))
                 .stream()
                 .filter(problem -> problem.grade() == Problem.Grade.UNKNOWN)

@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
+import io.matriarch.engine.config.declared.Setting.Rule;
+import io.matriarch.engine.config.declared.Type.Kind;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Settings;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is declared is sound, and is what the engine goes by. */
+/** The declarations are consistent, and the engine follows them. */
 class DeclarationsTest {
     static Iterable<String> sections() {
         return Declarations.sections();
@@ -20,19 +24,47 @@ class DeclarationsTest {
 
     @ParameterizedTest
     @MethodSource("sections")
-    void whatHoldsWithoutAValueIsAllowed(String section) {
+    void eachDefaultIsValid(String section) {
         assertThat(Declarations.section(section).values())
                 .isNotEmpty()
+                .filteredOn(setting -> !setting.defaultValue().isEmpty())
                 .allSatisfy(
                         setting ->
-                                assertThat(usual(setting))
+                                assertThat(ParsedValue.of(setting, setting.defaultValue()))
                                         .describedAs("%s of %s", setting.key(), section)
-                                        .isTrue());
+                                        .matches(it -> it.usable() && it.error().isEmpty()));
     }
 
-    private static boolean usual(Setting setting) {
-        return setting.usual().isEmpty()
-                || ValueCheck.objection(setting.type(), setting.usual()).isEmpty();
+    /** Otherwise one typing error would make all members ignore the whole configuration. */
+    @Test
+    void aDynamicScalarIsLenientUnlessItIsATimeOfTheLease() {
+        Set<Kind> scalars = Set.of(Kind.BOOLEAN, Kind.INTEGER, Kind.TIME, Kind.WORD);
+        assertThat(Declarations.section(Declarations.DYNAMIC).values())
+                .filteredOn(setting -> scalars.contains(setting.type().kind()))
+                .allMatch(setting -> setting.has(Rule.LENIENT) != setting.has(Rule.LEASE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "site, true,",
+        "etcd3.hosts, true,",
+        "kubernetes.labels.app, true,",
+        "restapi.thread_pool_size, true,",
+        "restapi.listen, false,",
+        "log.loggers.patroni.api, false,",
+        "tags.rack, false,",
+        "postgresql.pgpass, true,",
+        "postgresql.listen, false, listen_addresses",
+        "postgresql.auto_tune, false, shared_buffers",
+        "postgresql.parameters, false,",
+        "postgresql.parameters.work_mem, false, work_mem",
+        "postgresql.parameters.auto_explain.log_analyze, false, auto_explain.log_analyze",
+        "bootstrap.dcs.postgresql.pgpass, false,",
+        "bootstrap.dcs.postgresql.parameters.work_mem, false,"
+    })
+    void aDeclarationSaysWhatAChangeNeeds(String path, boolean restart, String parameter) {
+        assertThat(Declarations.needsDaemonRestart(path)).isEqualTo(restart);
+        assertThat(Declarations.parameter(path)).isEqualTo(Optional.ofNullable(parameter));
     }
 
     @Test
@@ -61,8 +93,10 @@ class DeclarationsTest {
         "log.format, '%(mesage)s', 'didn''t pass validation: unknown field mesage, did you mean"
                 + " message?, allowed: string or list'"
     })
-    void aValueIsHeldAgainstItsDeclaration(String path, String value, String objection) {
-        assertThat(ValueCheck.objection(Declarations.at(path).orElseThrow().type(), value))
-                .isEqualTo(java.util.Optional.ofNullable(objection));
+    void aValueIsValidatedByItsDeclaration(String path, String value, String error) {
+        Setting setting = Declarations.at(path).orElseThrow();
+        String allowed = ", allowed: " + setting.type().allowed().replace("`", "");
+        assertThat(ParsedValue.of(setting, value).error().map(text -> text + allowed))
+                .isEqualTo(Optional.ofNullable(error));
     }
 }
