@@ -76,24 +76,14 @@ record DynamicHistory(
         DynamicValues old = values(DynamicSettings.moved(first));
         List<SettingPath> edited =
                 DynamicValues.paths(List.of(wanted, values(first))).stream()
-                        .filter(
-                                path ->
-                                        members.stream()
-                                                .noneMatch(
-                                                        node ->
-                                                                values(
-                                                                                DynamicSettings
-                                                                                        .moved(
-                                                                                                node.host()
-                                                                                                        .config()
-                                                                                                        .document()))
-                                                                        .agrees(
-                                                                                values(
-                                                                                        node.wanted()
-                                                                                                .document()),
-                                                                                path)))
+                        .filter(path -> members.stream().noneMatch(node -> isInstalled(node, path)))
                         .toList();
         return wanted.with(old, edited);
+    }
+
+    private static boolean isInstalled(Node node, SettingPath path) {
+        DynamicValues installed = values(DynamicSettings.moved(node.host().config().document()));
+        return installed.agrees(values(node.wanted().document()), path);
     }
 
     private static DynamicValues values(Map<String, Object> config) {

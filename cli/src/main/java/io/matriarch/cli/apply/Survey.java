@@ -108,7 +108,7 @@ record Survey(
         // The members still have the credentials of the last run.
         try (ClusterClient client =
                 client(files.current().getOrDefault(ClusterDirectory.CTL_CONFIG, ctlConfig()))) {
-            return new DynamicCheck(ssh, facts, merge.get()).errors(client);
+            return new DynamicPreflight(ssh, facts, merge.get()).errors(client);
         }
     }
 

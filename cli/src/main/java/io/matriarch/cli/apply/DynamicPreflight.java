@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Asks the leader and the hosts whether PostgreSQL would accept the new dynamic configuration. */
-record DynamicCheck(Ssh ssh, Facts facts, DynamicMerge merge) {
+record DynamicPreflight(Ssh ssh, Facts facts, DynamicMerge merge) {
     private static final Set<String> LIBRARIES =
             Set.of("shared_preload_libraries", "dynamic_library_path");
 
@@ -40,12 +40,12 @@ record DynamicCheck(Ssh ssh, Facts facts, DynamicMerge merge) {
 
     /** A member would find out only at its next start. */
     private List<String> missingLibraries() {
-        if (merge.writes().stream().noneMatch(DynamicCheck::isAboutLibraries)) {
+        if (merge.writes().stream().noneMatch(DynamicPreflight::isAboutLibraries)) {
             return List.of();
         }
         Map<String, Object> parameters = new HashMap<>();
         DynamicValues.paths(List.of(merge.result())).stream()
-                .filter(DynamicCheck::isAboutLibraries)
+                .filter(DynamicPreflight::isAboutLibraries)
                 .forEach(
                         path ->
                                 parameters.put(
