@@ -44,13 +44,13 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             """),
                     of(
                             "engine.config",
-                            "declared value . guc schema dynamic load",
+                            "declared value . schema guc dynamic load",
                             """
                             BootstrapConfig ConfigChange ConfigCheck ConfigException ConfigLoader
                             ConfigText Credentials CtlConfig Declarations DnsCache DynamicConfig EffectiveConfig LockTableSize EncodedText
                             GucNumber HostPort IpLiteral LocalConfig LogConfig LogFormat NearMiss Places
                             PlugIns PostgresConfig PostgresParameters PostgresSettings Problem
-                            RestApiConfig Setting SettingsWithoutEffect Type WatchdogConfig Words
+                            RestApiConfig Setting ControlledParameters Type WatchdogConfig Words
                             YamlLimits PoolersConfig RestoreConfig YamlText
                             """));
 

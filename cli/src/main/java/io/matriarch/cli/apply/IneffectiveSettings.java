@@ -3,9 +3,12 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.engine.config.declared.Declarations;
+import io.matriarch.engine.config.guc.ControlledParameters;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the lines of {@code cluster.yml} that a running cluster ignores or overrides. Pure. */
 record IneffectiveSettings(Facts facts, ApplyPlan plan) {
@@ -14,6 +17,7 @@ record IneffectiveSettings(Facts facts, ApplyPlan plan) {
         List<Node> members = facts.nodes().stream().filter(it -> !it.spec().witness()).toList();
         DynamicValues dynamic = new DynamicValues(DynamicSettings.of(cluster));
         members.forEach(member -> checkMember(member, dynamic));
+        checkControlled(members, dynamic);
         DynamicValues.paths(List.of(dynamic))
                 .forEach(path -> checkOverridden(members, dynamic, path));
         DynamicValues created = new DynamicValues(facts.history().creation());
@@ -54,6 +58,29 @@ record IneffectiveSettings(Facts facts, ApplyPlan plan) {
                                 plan.differ(
                                         "ALTER SYSTEM overrides %s on %s; run ALTER SYSTEM RESET there",
                                         name, member.name()));
+    }
+
+    /** Members ignore these parameters, except at the place where each is declared. */
+    private void checkControlled(List<Node> members, DynamicValues dynamic) {
+        List<DynamicValues> files =
+                members.stream().map(it -> new DynamicValues(it.wanted().document())).toList();
+        Stream<SettingPath> local =
+                DynamicValues.paths(files).stream()
+                        .filter(path -> !DynamicSettings.isDynamicOnly(path.text()));
+        // The dynamic configuration accepts a name in any case.
+        Stream<SettingPath> shared =
+                DynamicValues.paths(List.of(dynamic)).stream()
+                        .filter(
+                                path ->
+                                        !DynamicSettings.isDynamicOnly(
+                                                path.text().toLowerCase(Locale.ROOT)));
+        Stream.concat(local, shared)
+                .filter(path -> path.parameter().filter(ControlledParameters::has).isPresent())
+                .forEach(
+                        path ->
+                                plan.differ(
+                                        "%s is ignored, because Matriarch controls this parameter; see the list of settings in the manual",
+                                        path.text()));
     }
 
     /** One member's own value is an intended exception. */

@@ -151,6 +151,9 @@ class DynamicPlannerTest {
             bootstrap: {dcs: {pause: true}}                   | matriarchctl pause
             bootstrap: {dcs: {standby_cluster: {host: east}}} | matriarchctl demote-cluster
             postgresql: {pg_hba: [local all all peer]}        | overrides it on all members
+            postgresql: {parameters: {port: 5999}}            | parameters.port is ignored
+            postgresql: {parameters: {Max_Connections: 200}}  | Max_Connections is ignored
+            postgresql: {parameters_replica: {wal_level: logical}} | parameters_replica.wal_level is ignored
             """)
     void neverSaysThatAnIneffectiveLineMatches(String edit, String warning) {
         cluster.apply(SAME);
