@@ -151,7 +151,8 @@ class ClusterSourceTest {
                         text.replace("max_connections: many", "max_connections: 500")
                                 + "  short_ttl: 20\n");
         assertThat(run("files").err())
-                .contains("short_ttl is a dynamic setting", "set it only once");
+                .contains("short_ttl is a dynamic setting", "set it only once")
+                .doesNotContain("edit-config");
     }
 
     @Test

@@ -121,15 +121,15 @@ public final class ClusterCheck {
                         new ClusterConfigs(cluster).ofNode(member, cluster.configDir()));
         ConfigCheck check =
                 ConfigLoader.check(Optional.empty(), ConfigLoader.inline(text), plugIns);
+        check.problems().forEach(it -> add(it.grade(), it.path(), it.text()));
         // The daemon's own warning about a dynamic setting advises edit-config.
-        check.problems().stream()
+        check.warnings().stream()
                 .filter(
                         it ->
-                                it.grade() != Problem.Grade.WARNING
-                                        || !DynamicSettings.isDynamicOnly(it.path()))
-                .forEach(it -> add(it.grade(), it.path(), it.text()));
-        check.remarks().forEach(remark -> add(Problem.Grade.WARNING, "", remark));
-        for (String path : NewClusterSettings.dynamicOnly()) {
+                                !it.isAmong(check.problems())
+                                        && !DynamicSettings.isDynamicOnly(it.path()))
+                .forEach(it -> add(Problem.Grade.WARNING, "", it.toString()));
+        for (String path : Declarations.dynamicOnly()) {
             if (check.value(path).isPresent()) {
                 add(
                         Problem.Grade.WARNING,

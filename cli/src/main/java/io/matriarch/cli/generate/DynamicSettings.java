@@ -29,7 +29,7 @@ public final class DynamicSettings {
 
     /** Whether a member ignores the setting with this dotted path in its own file. */
     public static boolean isDynamicOnly(String path) {
-        return NewClusterSettings.dynamicOnly().stream()
+        return Declarations.dynamicOnly().stream()
                 .anyMatch(it -> (path + ".").startsWith(it + "."));
     }
 

@@ -11,8 +11,6 @@ import java.util.function.Consumer;
 
 /** Makes the contents of {@code --settings} take effect among the defaults of a new cluster. */
 public final class NewClusterSettings {
-    private static final String DYNAMIC = Declarations.DYNAMIC + ".";
-
     private NewClusterSettings() {}
 
     /**
@@ -20,11 +18,13 @@ public final class NewClusterSettings {
      */
     static Map<String, Object> moveDynamic(Map<String, Object> written, Consumer<String> moved) {
         Map<String, Object> settings = written;
-        for (String path : dynamicOnly()) {
+        for (String path : Declarations.dynamicOnly()) {
             Optional<Object> value = valueAt(written, path);
-            if (value.isPresent() && valueAt(written, DYNAMIC + path).isEmpty()) {
+            if (value.isPresent() && valueAt(written, DynamicSettings.PREFIX + path).isEmpty()) {
                 settings = DynamicConfig.patch(settings, nested(path, null));
-                settings = DynamicConfig.patch(settings, nested(DYNAMIC + path, value.get()));
+                settings =
+                        DynamicConfig.patch(
+                                settings, nested(DynamicSettings.PREFIX + path, value.get()));
                 moved.accept(path);
             }
         }
@@ -60,17 +60,6 @@ public final class NewClusterSettings {
             settings = DynamicConfig.patch(settings, nested("bootstrap.initdb", all));
         }
         return settings;
-    }
-
-    /** The paths of the settings that a member ignores in its own file. */
-    static List<String> dynamicOnly() {
-        List<String> paths = new ArrayList<>(Declarations.section(Declarations.DYNAMIC).keySet());
-        paths.removeAll(Declarations.section("").keySet());
-        paths.add("postgresql.use_slots");
-        Declarations.section(DYNAMIC + "postgresql.parameters")
-                .keySet()
-                .forEach(name -> paths.add("postgresql.parameters." + name));
-        return paths;
     }
 
     /** A locale such as {@code de_DE.ISO-8859-1} determines the encoding. */

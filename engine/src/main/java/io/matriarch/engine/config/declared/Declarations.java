@@ -2,6 +2,7 @@ package io.matriarch.engine.config.declared;
 
 import io.matriarch.engine.config.declared.Setting.Effect;
 import io.matriarch.engine.config.declared.Setting.Rule;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,6 +69,17 @@ public final class Declarations {
                 .filter(setting -> setting.has(rule))
                 .map(Setting::key)
                 .toList();
+    }
+
+    /** The dotted paths of the dynamic settings that a member ignores in its own file. */
+    public static List<String> dynamicOnly() {
+        List<String> paths = new ArrayList<>(section(DYNAMIC).keySet());
+        paths.removeAll(section("").keySet());
+        keys("postgresql", Rule.DYNAMIC).forEach(key -> paths.add("postgresql." + key));
+        section(DYNAMIC + ".postgresql.parameters")
+                .keySet()
+                .forEach(name -> paths.add("postgresql.parameters." + name));
+        return paths;
     }
 
     /** Names of the DCS sections that Patroni knows, sorted. */
