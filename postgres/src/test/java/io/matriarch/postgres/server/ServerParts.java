@@ -7,7 +7,6 @@ import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.dynamic.PostgresSettings;
 import io.matriarch.engine.config.load.ConfigLoader;
-import io.matriarch.engine.config.value.Places;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.Commands;
 import java.nio.file.Path;
@@ -58,8 +57,7 @@ public final class ServerParts {
         Map<String, Object> section = new HashMap<>(settings);
         section.put("listen", "127.0.0.1");
         section.put("data_dir", dataDirectory.toString());
-        PostgresConfig config =
-                PostgresSettings.merge(section, new Places(Map.of(), "test"), Map.of()).config();
+        PostgresConfig config = PostgresSettings.effective(section, Map.of());
         return new ServerParts(
                 new LocalPostgresSetup(
                         member, SCOPE, List.of(), Optional.empty(), Optional.empty()),

@@ -32,16 +32,6 @@ public final class PostgresSettings {
     private PostgresSettings() {}
 
     /**
-     * @param config the merged section
-     * @param warnings one sentence for each value that is not used as it is written
-     */
-    public record Effective(PostgresConfig config, List<String> warnings) {
-        public Effective {
-            warnings = List.copyOf(warnings);
-        }
-    }
-
-    /**
      * The warnings that any member would get for a dynamic configuration.
      *
      * @throws ConfigException if a value has a wrong type
@@ -55,14 +45,9 @@ public final class PostgresSettings {
                 member.put(file, List.of("# in the member's own file"));
             }
         }
-        ConfigSection own = localSection(member, DYNAMIC);
+        ConfigSection own = localSection(member);
         read(own, document, Map.of());
         return own.warnings();
-    }
-
-    /** Like {@link #merge}, without the warnings. */
-    public static PostgresConfig effective(LocalConfig local, Map<String, Object> document) {
-        return merge(local, document).config();
     }
 
     /** A member's section under an empty dynamic configuration. Warnings go to that section. */
@@ -78,32 +63,23 @@ public final class PostgresSettings {
      *     then stay in effect
      * @throws IllegalArgumentException if the local configuration has no postgresql section
      */
-    public static Effective merge(LocalConfig local, Map<String, Object> document) {
+    public static PostgresConfig effective(LocalConfig local, Map<String, Object> document) {
         PostgresConfig own =
                 local.postgresql()
                         .orElseThrow(() -> new IllegalArgumentException("no postgresql section"));
         return local.postgresqlSection().isEmpty()
-                ? new Effective(own, List.of())
-                : merge(local.postgresqlSection(), DYNAMIC, document, local.tunedParameters());
+                ? own
+                : read(localSection(local.postgresqlSection()), document, local.tunedParameters());
     }
 
-    public static Effective merge(
-            Map<String, Object> local, Places places, Map<String, Object> document) {
-        return merge(local, places, document, Map.of());
+    /** Likewise, for a member's {@code postgresql} section as it is written. */
+    public static PostgresConfig effective(
+            Map<String, Object> local, Map<String, Object> document) {
+        return read(localSection(local), document, Map.of());
     }
 
-    private static Effective merge(
-            Map<String, Object> local,
-            Places places,
-            Map<String, Object> document,
-            Map<String, Object> tuned) {
-        ConfigSection own = localSection(local, places);
-        PostgresConfig config = read(own, document, tuned);
-        return new Effective(config, own.warnings().stream().map(Problem::toString).toList());
-    }
-
-    private static ConfigSection localSection(Map<String, Object> values, Places places) {
-        return ConfigSection.local(Map.of(SECTION, values), places).section(SECTION);
+    private static ConfigSection localSection(Map<String, Object> values) {
+        return ConfigSection.local(Map.of(SECTION, values), DYNAMIC).section(SECTION);
     }
 
     /**

@@ -24,6 +24,10 @@ class PostgresSettingsTest {
     @TempDir private Path directory;
 
     private LocalConfig local(String more) throws java.io.IOException {
+        return load(more).config();
+    }
+
+    private ConfigLoader.Loaded load(String more) throws java.io.IOException {
         String text =
                 """
                 scope: demo
@@ -37,7 +41,7 @@ class PostgresSettingsTest {
         StringBuilder section = new StringBuilder(text);
         more.lines().forEach(line -> section.append("  ").append(line).append('\n'));
         Path file = Files.writeString(directory.resolve("a.yml"), section);
-        return ConfigLoader.load(Optional.of(file), Map.of(), true).config();
+        return ConfigLoader.load(Optional.of(file), Map.of(), true);
     }
 
     private PostgresConfig effective(String own, String dynamic) throws java.io.IOException {
@@ -86,12 +90,12 @@ class PostgresSettingsTest {
     }
 
     @Test
-    void aValueThatIsNotAllowedIsToldInThePeersWords() throws java.io.IOException {
+    void aValueThatIsNotAllowedIsToldInThePeersWords() {
         Map<String, Object> document =
                 Json.object(
                         "{\"postgresql\":{\"parameters\":{\"max_connections\":10,"
                                 + "\"wal_keep_size\":\"1MB\"}}}");
-        assertThat(PostgresSettings.merge(local("use_slots: off"), document).warnings())
+        assertThat(ConfigChange.warnings(document))
                 .containsExactly(
                         "postgresql parameter max_connections=10 failed validation, defaulting to"
                                 + " 100",
@@ -141,7 +145,7 @@ class PostgresSettingsTest {
         assertThat(PostgresSettings.warnings(Map.of("postgresql", lone)))
                 .as("a member's own file may have the general ones")
                 .isEmpty();
-        assertThat(PostgresSettings.merge(local(""), Map.of("postgresql", lone)).warnings())
+        assertThat(load("pg_hba_primary: [local all all peer]").warnings())
                 .singleElement()
                 .asString()
                 .contains("pg_hba_primary stays in effect when the role changes");
@@ -194,12 +198,11 @@ class PostgresSettingsTest {
 
     @Test
     void controlledParametersOfARoleAreRefused() throws java.io.IOException {
-        PostgresSettings.Effective effective =
-                PostgresSettings.merge(
-                        local("parameters_replica: {max_connections: 5, work_mem: 3MB}"), Map.of());
-        assertThat(effective.config().roleParameters())
+        ConfigLoader.Loaded loaded =
+                load("parameters_replica: {max_connections: 5, work_mem: 3MB}");
+        assertThat(PostgresSettings.effective(loaded.config(), Map.of()).roleParameters())
                 .isEqualTo(Map.of("replica", Map.of("work_mem", "3MB")));
-        assertThat(effective.warnings()).hasSize(1);
+        assertThat(loaded.warnings()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -233,10 +236,14 @@ class PostgresSettingsTest {
                     """)
     void optionsBecomeWordsAndForbiddenOnesAreLeftOut(String options, String words, int warnings)
             throws java.io.IOException {
-        LocalConfig local = local("basebackup: " + options);
-        PostgresSettings.Effective effective = PostgresSettings.merge(local, Map.of());
-        assertThat(String.join(" ", effective.config().basebackupOptions())).isEqualTo(words);
-        assertThat(effective.warnings()).hasSize(warnings);
+        ConfigLoader.Loaded loaded = load("basebackup: " + options);
+        assertThat(
+                        String.join(
+                                " ",
+                                PostgresSettings.effective(loaded.config(), Map.of())
+                                        .basebackupOptions()))
+                .isEqualTo(words);
+        assertThat(loaded.warnings()).hasSize(warnings);
     }
 
     @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.PostgresConfig;
-import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.model.OtherSite;
 import java.util.List;
 import java.util.Map;
@@ -88,8 +87,7 @@ class StandbyClusterTest {
                 Json.object(
                         "{\"slots\":{\"s\":{\"type\":\"logical\",\"database\":\"d\",\"plugin\":\"p\"}},"
                                 + "\"standby_cluster\":{\"host\":\"a\",\"restore_command\":\"theirs\"}}");
-        PostgresConfig config =
-                PostgresSettings.merge(local, new Places(Map.of(), ""), document).config();
+        PostgresConfig config = PostgresSettings.effective(local, document);
 
         assertThat(config.recoveryConf())
                 .containsEntry("restore_command", "theirs")

@@ -7,7 +7,6 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import io.matriarch.engine.config.declared.Type.Kind;
-import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.config.value.YamlText;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.Settings;
@@ -39,7 +38,7 @@ class ValueFormsTest {
 
     private static PostgresConfig postgresql(Map<String, Object> document) {
         Map<String, Object> local = Map.of("listen", "localhost", "data_dir", "/data");
-        return PostgresSettings.merge(local, new Places(Map.of(), "test"), document).config();
+        return PostgresSettings.effective(local, document);
     }
 
     @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.dynamic.PostgresSettings;
-import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.model.Role;
 import java.util.List;
 import java.util.Map;
@@ -14,17 +13,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PostgresParametersTest {
     private static PostgresConfig config(Map<String, Object> dynamic) {
-        return PostgresSettings.merge(
-                        Map.of(
-                                "listen",
-                                "10.0.0.1,::1:5433",
-                                "data_dir",
-                                "/data",
-                                "parameters_replica",
-                                Map.of("work_mem", "9MB")),
-                        new Places(Map.of(), "test"),
-                        Map.of("postgresql", Map.of("parameters", dynamic)))
-                .config();
+        return PostgresSettings.effective(
+                Map.of(
+                        "listen",
+                        "10.0.0.1,::1:5433",
+                        "data_dir",
+                        "/data",
+                        "parameters_replica",
+                        Map.of("work_mem", "9MB")),
+                Map.of("postgresql", Map.of("parameters", dynamic)));
     }
 
     private static Map<String, String> forVersion(Map<String, Object> dynamic, int major) {
