@@ -1277,8 +1277,7 @@ final class Server {
         long reached = position + (long) (rate * (elapsed / 1e9));
         if (reached < source.position) {
             position = reached;
-            Timeline written = source.timeline.writtenOn(position);
-            timeline = written.descendsFrom(timeline) ? written : timeline;
+            followTimelines(source);
         } else {
             take(source, 0);
             // A standby without an upstream may be behind too.
@@ -1310,7 +1309,15 @@ final class Server {
         position = Math.max(position, sent - behind);
         if (position >= source.timeline.begins()) {
             timeline = source.timeline;
+        } else {
+            followTimelines(source);
         }
+    }
+
+    /** A standby that is behind passes through each timeline of its source's history. */
+    private void followTimelines(Server source) {
+        Timeline written = source.timeline.writtenOn(position);
+        timeline = written.descendsFrom(timeline) ? written : timeline;
     }
 
     /** Gets all WAL that another standby has on disk, by streaming or as files. */

@@ -73,15 +73,11 @@ public final class Observations {
     private static GraceMemory grace(Situation s) {
         GraceMemory last = s.memory().grace();
         return new GraceMemory(
-                publishedNoPause(s),
+                Maintenance.publishedNoPause(s),
                 s.since(last.upstreamStalledSince(), CascadeFallback.isStalled(s)),
                 s.since(last.noSystemIdSince(), DataDirectoryChecks.lacksSystemId(s)),
                 s.since(last.unfencedMissingSince(), Maintenance.isUnfencedMissingInStatus(s)),
                 last.confirmedWal().update(s));
-    }
-
-    private static boolean publishedNoPause(Situation s) {
-        return s.view().isPresent() ? !s.isPauseAnnounced() : s.memory().grace().publishedNoPause();
     }
 
     private static LeaderMemory leader(Situation s, Initializing initializing) {

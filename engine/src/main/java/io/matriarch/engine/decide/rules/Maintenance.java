@@ -113,6 +113,11 @@ public final class Maintenance {
         return observed ? allowsFencing(s) : !s.isPauseAnnounced();
     }
 
+    /** Whether the last member key that this daemon has sent says that the mode is off. */
+    public static boolean publishedNoPause(Situation s) {
+        return s.view().isPresent() ? !s.isPauseAnnounced() : s.memory().grace().publishedNoPause();
+    }
+
     /** The operator, and not the daemon, starts, stops and restores PostgreSQL. */
     public static boolean leavesPostgresToOperator(Situation s) {
         return s.paused();
