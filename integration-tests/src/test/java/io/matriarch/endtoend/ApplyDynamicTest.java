@@ -127,6 +127,7 @@ class ApplyDynamicTest extends ApplyFixture {
     private void keepsAnEditConfig() throws Exception {
         assertThat(hosts.admin(CTL + "edit-config --force --pg work_mem=9MB -s short_ttl=14"))
                 .contains("demo/cluster.yml");
+        assertThat(hosts.admin(CTL + "explain")).contains("Instead of edit-config, edit");
         hosts.edit(text -> text.replace("log_temp_files: 10MB", "log_temp_files: 20MB"));
         assertThat(chores.apply("")).contains("work_mem is 9MB in the cluster");
         assertEverywhere("show work_mem; show log_temp_files", "9MB\n20MB");

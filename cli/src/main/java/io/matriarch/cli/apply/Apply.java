@@ -95,7 +95,7 @@ public record Apply(
         ApplyPlan plan = Planner.plan(facts, options.overwrite());
         plan.checkRevision(
                 directory.revision(), facts.revisions().toList(), options.allowOutdated());
-        plan.warnings.addAll(warnings);
+        plan.warnOfFile(warnings);
         return plan;
     }
 

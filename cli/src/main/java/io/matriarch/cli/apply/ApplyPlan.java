@@ -33,6 +33,8 @@ final class ApplyPlan {
     /** A part of {@code cluster.yml} is not in effect after the steps, and a warning says which. */
     boolean differs;
 
+    private boolean fileHasWarnings;
+
     /** The steps only bring the cluster back. The rest can be planned when it has a leader. */
     boolean partial;
 
@@ -51,6 +53,12 @@ final class ApplyPlan {
     void differ(String format, Object... arguments) {
         warn(format, arguments);
         differs = true;
+    }
+
+    /** The members can ignore or adjust a line that has such a warning. */
+    void warnOfFile(List<String> fileWarnings) {
+        warnings.addAll(fileWarnings);
+        fileHasWarnings = !fileWarnings.isEmpty();
     }
 
     /** For what keeps a new member from working, but must not block the upkeep of a cluster. */
@@ -124,8 +132,11 @@ final class ApplyPlan {
         if (!steps.isEmpty()) {
             return "Plan for cluster %s:";
         }
-        return differs
-                ? "Nothing to do, but cluster %s differs from cluster.yml."
+        if (differs) {
+            return "Nothing to do, but cluster %s differs from cluster.yml.";
+        }
+        return fileHasWarnings
+                ? "Nothing to do for cluster %s, but cluster.yml has warnings."
                 : "Nothing to do: cluster %s matches cluster.yml.";
     }
 

@@ -101,8 +101,9 @@ record BackupPlanner(BackupSetup setup) implements SectionPlanner {
                     plan);
             boolean ready = canBackUp(plan);
             boolean backup = ready && needsBackup();
-            checkArchiving(
-                    ready && (backup || setup.isChanging() || setup.dueCheck().isPresent()), plan);
+            // The check also logs in to PostgreSQL, as a backup does.
+            boolean changed = setup.isChanging() || setup.facts.changesAccessRules();
+            checkArchiving(ready && (backup || changed || setup.dueCheck().isPresent()), plan);
             takeBackup(backup, plan);
             add(plan, BackupSteps.StartTimers::new, BackupHost::needsTimers);
             testRestore(ready, backup, plan);

@@ -83,7 +83,8 @@ final class ClusterClient implements AutoCloseable {
                             it ->
                                     it.is(ProblemCode.MEMBER_LOGIN_REJECTED)
                                             || it.is(ProblemCode.MEMBER_CONFIG_INVALID)
-                                            || it.is(ProblemCode.POSTGRES_CONFIG_INVALID))
+                                            || it.is(ProblemCode.POSTGRES_CONFIG_INVALID)
+                                            || it.is(ProblemCode.SLOT_MISSING))
                     .forEach(it -> faults.add(it.evidence()));
             if (usesRaft && voters.join().isEmpty()) {
                 return ClusterFacts.unavailable("no majority of the Raft voters responds");

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 /** Plans the changes of the dynamic configuration, and shows what stays different. Pure. */
 record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
     private static final String OPTION = "--overwrite-dynamic";
+    private static final SettingPath WAL_LEVEL =
+            new SettingPath(List.of("postgresql", "parameters", "wal_level"));
 
     /** For a cluster that waits for a restore, which keeps a configuration that the DCS has. */
     static void planRebuild(Facts facts, ApplyPlan plan) {
@@ -46,9 +48,27 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
         for (SettingPath path : merge.differences()) {
             plan.differ("%s; %s", difference(path), remedy(path));
         }
+        checkLogicalSlots();
         if (turnsStrict() && facts.files().cluster().members().size() < 2) {
             plan.refuse(
                     "with synchronous_mode_strict and no standby, all commits would wait; add a member");
+        }
+    }
+
+    /** The leader reports a slot that it cannot create only after this run. */
+    private void checkLogicalSlots() {
+        DynamicValues result = merge.result();
+        if (result.get(WAL_LEVEL).filter(it -> "logical".equalsIgnoreCase("" + it)).isPresent()) {
+            return;
+        }
+        for (SettingPath path : merge.writes()) {
+            if (path.isSlot()
+                    && result.get(path).orElse(null) instanceof Map<?, ?> slot
+                    && slot.containsKey("plugin")) {
+                plan.differ(
+                        "%s is a logical slot, and is created only with %s: logical",
+                        path.text(), WAL_LEVEL.text());
+            }
         }
     }
 

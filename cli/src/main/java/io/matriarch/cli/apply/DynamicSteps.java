@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 
 /** The steps that change the dynamic configuration. */
 final class DynamicSteps {
+    private static final String REMEDY = "; correct the rules in cluster.yml";
+
     private DynamicSteps() {}
 
     /**
@@ -39,7 +41,8 @@ final class DynamicSteps {
             if (!added.isEmpty()) {
                 throw new StepFailure(
                         "the dynamic configuration was not changed, because with the new rules, "
-                                + LoginRejection.text(added));
+                                + LoginRejection.text(added)
+                                + REMEDY);
             }
         }
     }
@@ -69,7 +72,8 @@ final class DynamicSteps {
                 runner.awaitApplied(runner.facts().nodes());
                 throw new StepFailure(
                         "the change was taken back, because with it, "
-                                + LoginRejection.text(added));
+                                + LoginRejection.text(added)
+                                + REMEDY);
             }
         }
 

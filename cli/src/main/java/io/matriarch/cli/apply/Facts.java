@@ -86,6 +86,24 @@ record Facts(
         return merge().filter(it -> DynamicPlanner.isStrict(it.result().document())).isPresent();
     }
 
+    /** Whether a member's file gets new pg_hba or pg_ident rules. */
+    boolean changesLocalAccessRules() {
+        return nodes.stream()
+                .filter(Node::stays)
+                .flatMap(
+                        node ->
+                                node.changes().stream()
+                                        .filter(node.wanted().settings()::containsKey))
+                .anyMatch(path -> path.matches("postgresql.pg_(hba|ident).*"));
+    }
+
+    boolean changesAccessRules() {
+        return changesLocalAccessRules()
+                || merge().stream()
+                        .flatMap(it -> it.writes().stream())
+                        .anyMatch(SettingPath::isAccessRules);
+    }
+
     /** The standby that gets new access rules first. It is the same in a repeated run. */
     Optional<Node> trialStandby() {
         return nodes.stream()

@@ -232,12 +232,7 @@ final class Planner {
 
     /** New local rules go to one standby first. */
     private Optional<Node> tryAccessRules() {
-        if (staying.stream()
-                .flatMap(
-                        node ->
-                                node.changes().stream()
-                                        .filter(node.wanted().settings()::containsKey))
-                .noneMatch(path -> path.matches("postgresql.pg_(hba|ident).*"))) {
+        if (!facts.changesLocalAccessRules()) {
             return Optional.empty();
         }
         plan.warn(

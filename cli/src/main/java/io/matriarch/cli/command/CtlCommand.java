@@ -3,8 +3,10 @@ package io.matriarch.cli.command;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.GlobalOptions;
 import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.Verdict;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -45,6 +47,14 @@ abstract class CtlCommand implements Callable<Integer> {
 
     final CtlSession open(Optional<String> cluster) {
         return surroundings().sessions().open(options(), cluster);
+    }
+
+    /** The source of the settings, if the configuration is that of a generated cluster. */
+    final Optional<Path> clusterFile() {
+        return options()
+                .configFile()
+                .filter(ClusterDirectory::isGenerated)
+                .map(file -> file.resolveSibling("cluster.yml"));
     }
 
     final void warn(String text) {

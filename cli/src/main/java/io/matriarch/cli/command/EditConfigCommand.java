@@ -5,7 +5,6 @@ import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.RetainedConfig;
 import io.matriarch.cli.flow.ConfigDiff;
 import io.matriarch.cli.flow.ConfigPairs;
-import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.maintenance.MemberCheckApi;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.OptionalCluster;
@@ -227,17 +226,13 @@ final class EditConfigCommand extends CtlCommand {
             throw new CtlError("Config modification aborted due to concurrent changes");
         }
         console().line("Configuration changed");
-        options()
-                .configFile()
-                .filter(ClusterDirectory::isGenerated)
+        clusterFile()
                 .ifPresent(
                         file ->
                                 console()
                                         .errorLine(
                                                 "Hint: this cluster is generated. Make the same change in %s, or apply shows it as a difference."
-                                                        .formatted(
-                                                                file.resolveSibling(
-                                                                        "cluster.yml"))));
+                                                        .formatted(file)));
         return Verdict.DONE;
     }
 }

@@ -164,6 +164,13 @@ final class ExplainCommand extends CtlCommand {
                 new ExplanationText(document, surroundings().clock())
                         .lines(member, ClusterPicture.procedure(view));
         printer("members", WHO_COULD).printUnchanged(response, text);
+        // The daemons do not know how their files were made.
+        if (response.text().contains("edit-config") && clusterFile().isPresent()) {
+            console()
+                    .errorLine(
+                            "Hint: this cluster is generated. Instead of edit-config, edit %s and run apply, unless the cluster has no leader."
+                                    .formatted(clusterFile().get()));
+        }
         return Verdict.DONE;
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.ConfigText;
 import io.matriarch.engine.config.value.Words;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,16 +41,25 @@ public final class SettingText {
         if (shown instanceof List<?> items
                 && other.orElse(null) instanceof List<?> others
                 && !new HashSet<>(items).equals(new HashSet<>(others))) {
-            shown =
-                    items.stream()
-                            .map(item -> others.contains(item) ? UNCHANGED : item)
-                            .distinct()
-                            .toList();
+            shown = withoutUnchanged(items, others);
         }
         Object masked = maskOptions(ConfigText.shown(Map.of(path, shown)).get(path));
         return Words.isScalar(masked)
                 ? masked.toString()
                 : YamlText.flow(masked).replace("'" + UNCHANGED + "'", UNCHANGED);
+    }
+
+    /** Keeps the position of each item, because the order of pg_hba rules matters. */
+    private static List<Object> withoutUnchanged(List<?> items, List<?> others) {
+        List<Object> shown = new ArrayList<>();
+        for (int i = 0; i < items.size(); i++) {
+            if (!others.contains(items.get(i))) {
+                shown.add(items.get(i));
+            } else if (i == 0 || !others.contains(items.get(i - 1))) {
+                shown.add(UNCHANGED);
+            }
+        }
+        return shown;
     }
 
     private static Object maskOptions(Object value) {

@@ -129,6 +129,14 @@ class BackupPlannerTest {
                         });
     }
 
+    @Test
+    void newAccessRulesAreCheckedWithPgBackRest() {
+        apply();
+        cluster.settings = Map.of("postgresql", Map.of("pg_hba", List.of("local all all md5")));
+
+        assertThat(plan().titles()).last().isEqualTo("check that the primary archives its WAL");
+    }
+
     private static Arguments row(
             String name, Consumer<BackupPlannerTest> change, String steps, String text) {
         return Arguments.of(name, change, steps, text);

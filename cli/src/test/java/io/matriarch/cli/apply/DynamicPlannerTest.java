@@ -8,6 +8,7 @@ import io.matriarch.engine.config.dynamic.DynamicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,6 +75,34 @@ class DynamicPlannerTest {
         assertThat(output()).containsOnlyOnce(change);
         assertThat(steps(cluster.apply(SAME))).isEqualTo(steps);
         assertThat(output()).isEqualTo(MATCHES);
+    }
+
+    @Test
+    void thePlanShowsThePositionOfANewRule() {
+        cluster.settings = yaml("bootstrap: {dcs: {postgresql: {pg_hba: [a, b, c]}}}");
+        cluster.apply(SAME);
+        cluster.settings = yaml("bootstrap: {dcs: {postgresql: {pg_hba: [a, b, new, c]}}}");
+
+        assertThat(output()).contains("[...] -> [..., new, ...]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"replica, true", "logical, false"})
+    void aLogicalSlotNeedsItsWalLevel(String level, boolean warns) {
+        cluster.settings =
+                yaml(
+                        "bootstrap: {dcs: {slots: {s: {database: app, plugin: pgoutput}}, postgresql: {parameters: {wal_level: %s}}}}"
+                                .formatted(level));
+
+        assertThat(output().contains("slots.s is a logical slot")).isEqualTo(warns);
+    }
+
+    @Test
+    void aFileWithWarningsDoesNotMatch() {
+        ApplyPlan plan = plan(SAME);
+        plan.warnOfFile(List.of("loop_wait is too large"));
+
+        assertThat(plan.lines("demo").get(0)).contains("Nothing to do").doesNotContain("matches");
     }
 
     @Test
