@@ -140,7 +140,11 @@ class ApplySettingsTest extends ApplyFixture {
     private void keepsWrongLocalRulesFromThePrimary() throws Exception {
         String rules = "    pg_hba: [hostssl app app all scram-sha-256]\n";
         hosts.edit(text -> text.replace("    auto_tune:", rules + "    auto_tune:"));
-        assertThat(hosts.refused(APPLY)).contains("rejects");
+        assertThat(hosts.refused(APPLY)).contains("rejects", "has its former rules again");
+        for (String name : List.of("node1", "node2", "node3")) {
+            assertThat(hosts.sql(name, "select count(*) > 1 from pg_hba_file_rules"))
+                    .isEqualTo("t");
+        }
         hosts.edit(text -> text.replace(rules, ""));
         assertThat(chores.failures()).isEmpty();
         hosts.admin(APPLY);

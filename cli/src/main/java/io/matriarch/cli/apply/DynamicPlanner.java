@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 /** Plans the changes of the dynamic configuration, and shows what stays different. Pure. */
 record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
+    static final String KEPT_IN_DCS =
+            "the cluster keeps the dynamic configuration that the DCS has; to change it, run apply after the restore";
+
     private static final String OPTION = "--overwrite-dynamic";
     private static final SettingPath WAL_LEVEL =
             new SettingPath(List.of("postgresql", "parameters", "wal_level"));
@@ -20,8 +23,7 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
     static void planRebuild(Facts facts, ApplyPlan plan) {
         if (facts.cluster().view().flatMap(RebuildSettings::of).isPresent()
                 || facts.merge().isPresent()) {
-            plan.warn(
-                    "the cluster keeps the dynamic configuration that the DCS has; to change it, run apply after the restore");
+            plan.warn(KEPT_IN_DCS);
         } else if (facts.history().saved().isEmpty()) {
             plan.warn(
                     "this directory has no %s, so the restore takes the dynamic configuration from the backup; afterwards, run apply to see the differences",
@@ -39,6 +41,11 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
             plan.dynamicChanges.add(
                     SettingText.change(
                             path.text(), merge.live().get(path), merge.wanted().get(path)));
+            if (path.isAccessRules() && merge.wanted().get(path).isEmpty()) {
+                plan.warn(
+                        "without any list for it, the file of %s keeps its present rules; to remove a rule, keep the list",
+                        path.text());
+            }
         }
         for (SettingPath path : merge.conflicts()) {
             plan.refuse(

@@ -1,6 +1,7 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The steps that change the dynamic configuration. */
+/** The steps that change the dynamic configuration, and that try new access rules. */
 final class DynamicSteps {
     private static final String REMEDY = "; correct the rules in cluster.yml";
 
@@ -43,6 +44,37 @@ final class DynamicSteps {
                         "the dynamic configuration was not changed, because with the new rules, "
                                 + LoginRejection.text(added)
                                 + REMEDY);
+            }
+        }
+    }
+
+    /**
+     * The standby's own file has new rules. It gets the old ones back if they lock a member out.
+     */
+    record CheckLocalRules(Node standby) implements Step {
+        @Override
+        public String title() {
+            return "check that the members can log in to " + standby.name();
+        }
+
+        @Override
+        public void run(StepRunner runner) throws InterruptedException {
+            try {
+                runner.checkLogins(List.of(standby));
+            } catch (StepFailure e) {
+                DynamicValues installed = new DynamicValues(standby.host().config().document());
+                DynamicValues wanted = new DynamicValues(standby.wanted().document());
+                ClusterFiles files = runner.facts().files();
+                for (SettingPath path : DynamicValues.paths(List.of(installed, wanted))) {
+                    if (path.isAccessRules()) {
+                        Object rules = installed.get(path).orElse(null);
+                        files = files.with(standby.spec(), path.patch(rules));
+                    }
+                }
+                runner.reloadWith(standby, files);
+                throw new StepFailure(
+                        "%s; %s has its former rules again%s"
+                                .formatted(e.getMessage(), standby.name(), REMEDY));
             }
         }
     }
@@ -112,15 +144,21 @@ final class DynamicSteps {
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
+            // The survey could not read embedded Raft while the daemons were stopped.
+            if (hasConfig(runner.view())) {
+                runner.report("not stored: " + DynamicPlanner.KEPT_IN_DCS);
+                return;
+            }
             replace(
                     runner,
                     view -> {
                         Map<String, Object> stored = view.config().orElse(Map.of());
-                        // The survey could not read embedded Raft while the daemons were stopped.
-                        return view.systemId().isPresent() || RebuildSettings.of(view).isPresent()
-                                ? stored
-                                : DynamicConfig.patch(stored, config);
+                        return hasConfig(view) ? stored : DynamicConfig.patch(stored, config);
                     });
+        }
+
+        private static boolean hasConfig(ClusterView view) {
+            return view.systemId().isPresent() || RebuildSettings.of(view).isPresent();
         }
     }
 

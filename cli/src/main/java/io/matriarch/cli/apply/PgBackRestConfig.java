@@ -63,11 +63,12 @@ record PgBackRestConfig(BackupFiles host) {
                 Optional.of(socketDirectory(host.member().get()))
                         .filter(it -> !it.isEmpty())
                         .orElse("/var/run/postgresql");
-        // On a slow link, the parallel uploads can take longer than the default timeout.
+        // On a slow link, the parallel uploads can take longer than the default timeout. But
+        // archive-push polls ever more slowly, and can oversleep by a third of this time.
         Map<String, String> push =
                 Map.of(
                         "archive-timeout",
-                        "300",
+                        "120",
                         "archive-async",
                         "y",
                         "process-max",

@@ -247,7 +247,7 @@ final class Planner {
         }
         Optional<Node> standby = facts.trialStandby();
         plan.addFor(Step.Install::new, standby.stream().toList(), Node::needsMoreThanAddressLists);
-        standby.ifPresent(node -> plan.add(new Step.CheckLogins(List.of(node))));
+        standby.ifPresent(node -> plan.add(new DynamicSteps.CheckLocalRules(node)));
         return standby;
     }
 

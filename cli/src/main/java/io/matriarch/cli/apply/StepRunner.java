@@ -275,7 +275,8 @@ record StepRunner(
             report("no restart is needed");
         } else if (new MaintenanceRunner(surroundings, client.session).run(restart, true)
                 != Verdict.DONE) {
-            throw new StepFailure("the rolling restart has not finished");
+            throw new StepFailure(
+                    "the rolling restart has not finished; if a member cannot start with the new parameters, its log says why, and the other members could not restart either, so undo that edit");
         }
         call(facts.nodes(), "unmark", PARAMETERS_MARKER);
     }

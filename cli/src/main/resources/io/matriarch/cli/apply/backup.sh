@@ -212,7 +212,9 @@ backup_check_archiving() {
         ! tool check 2>"$work/check" || return 0
         [ "$(archive_end)" != "$before" ] || break
     done
-    fail "$(grep . "$work/check" || echo "pgbackrest check has not finished within $limit s")"
+    # A warning, such as of a member that is down, is not the cause.
+    grep -q ERROR "$work/check" || fail "pgbackrest check has not finished within $limit s"
+    fail "$(grep . "$work/check")"
 }
 
 archive_end() {

@@ -211,6 +211,7 @@ final class ModelCluster {
             assertThat(step)
                     .isInstanceOfAny(
                             Step.CheckLogins.class,
+                            DynamicSteps.CheckLocalRules.class,
                             DynamicSteps.TryRules.class,
                             Step.RestartPostgres.class);
         }

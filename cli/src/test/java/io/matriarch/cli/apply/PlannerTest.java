@@ -301,8 +301,7 @@ class PlannerTest {
                 Map.of(
                         "postgresql",
                         Map.of("pg_hba", List.of("host all all all ldap ldapbindpasswd=s3cret")));
-        assertThat(steps(SAME)).isEqualTo("Install b, Install ac");
-        assertThat(shortTitle(plan(SAME).steps.get(2))).isEqualTo("CheckLogins b");
+        assertThat(steps(SAME)).isEqualTo("Install b, CheckLocalRules b, Install ac");
         assertThat(plan(SAME).lines("demo").toString()).contains("ldap").doesNotContain("s3cret");
     }
 }
