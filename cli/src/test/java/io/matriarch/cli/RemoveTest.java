@@ -48,6 +48,15 @@ class RemoveTest {
         assertThat(ctl.stored("config")).isEmpty();
     }
 
+    /** The key of a leader that was stopped last stays until it expires. */
+    @Test
+    void aStoppedLeaderNeedsNoThirdAnswer() {
+        ctl.member("pg1", 15431, "\"state\":\"stopped\",\"role\":\"demoted\"");
+        CtlRun.Result result = ctl.run("demo\nYes I am aware\n", "remove", "demo");
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(ctl.stored("leader")).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "dem, Cluster names specified do not match",

@@ -7,6 +7,8 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.view.MemberListing;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.MemberState;
 import io.matriarch.spi.Outcome;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -17,6 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "remove", description = "Delete all keys of a cluster from the DCS.")
 final class RemoveCommand extends CtlCommand {
     private static final String AWARE = "Yes I am aware";
+    private static final String STOPPED = MemberState.STOPPED.text();
 
     @Parameters(paramLabel = "CLUSTER", description = "Name of the cluster.")
     private String cluster;
@@ -51,7 +54,10 @@ final class RemoveCommand extends CtlCommand {
                         + "\"",
                 AWARE,
                 "You did not exactly type \"" + AWARE + "\"");
-        view.leader()
+        // The key of a leader that was stopped last stays until it expires. Patroni deletes it.
+        view.leaderMember()
+                .filter(member -> !member.isBlank() && !member.state().equals(STOPPED))
+                .map(Member::name)
                 .ifPresent(
                         leader ->
                                 require(
