@@ -39,6 +39,9 @@ public final class Stopper {
     /** The postmaster itself kills children that ignore an immediate stop after 5 s. */
     private static final Duration IMMEDIATE_LIMIT = Duration.ofSeconds(7);
 
+    /** The logging collector exits only after the postmaster, when it has written the log. */
+    private static final Duration COLLECTOR_LIMIT = Duration.ofSeconds(1);
+
     /** A hung disk must not delay the signal for longer. */
     private static final Duration CONTROL_DATA_LIMIT = Duration.ofSeconds(3);
 
@@ -122,7 +125,7 @@ public final class Stopper {
                 return new ActionResult.Cancelled();
             }
             if (fast.isPresent()) {
-                return ended();
+                return endedWithin(COLLECTOR_LIMIT, cancellation);
             }
             log.warn("Timeout during postmaster stop, aborting Postgres.");
         }
@@ -136,7 +139,7 @@ public final class Stopper {
                 return new ActionResult.Cancelled();
             }
             if (immediate.isPresent()) {
-                return ended();
+                return endedWithin(Duration.ZERO, cancellation);
             }
         }
         killer.killAll();
@@ -230,7 +233,7 @@ public final class Stopper {
     }
 
     /**
-     * Present = it has ended.
+     * Present if the postmaster has exited.
      *
      * @param progress if the control file is to be watched
      * @param worthWaiting is called while the server runs; false ends the wait
@@ -262,13 +265,25 @@ public final class Stopper {
                 }
             }
             if (!alive) {
-                return killer.anyLeft() ? Optional.empty() : Optional.of(true);
+                return Optional.of(true);
             }
             boolean late = limit.filter(l -> System.nanoTime() - start > l.toNanos()).isPresent();
             if (late || !worthWaiting.getAsBoolean() || !cancellation.urgentTick(start)) {
                 return Optional.empty();
             }
         }
+    }
+
+    /** Kills the processes that outlive the postmaster by more than this time. */
+    private ActionResult endedWithin(Duration limit, Cancellation cancellation) {
+        long start = System.nanoTime();
+        while (killer.anyLeft()) {
+            if (System.nanoTime() - start >= limit.toNanos() || !cancellation.urgentTick(start)) {
+                killer.killAll();
+                break;
+            }
+        }
+        return ended();
     }
 
     private ActionResult ended() {

@@ -11,7 +11,10 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +88,38 @@ class LifeCycleTest {
             assertThat(c.postmaster().startTicks() == started).as("by reload").isEqualTo(reloads);
 
             divergedPrimaryRejoins(a, b);
+        }
+    }
+
+    /** The logging collector outlives the postmaster for a moment, and here for good. */
+    @Test
+    void aProcessThatOutlivesACleanStopIsNoTimeout() throws Exception {
+        try (Node a = new Node(base, "a-1");
+                LogLines log = new LogLines(Stopper.class)) {
+            a.parameters.put("logging_collector", "on");
+            a.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            long collector =
+                    ProcessHandle.of(a.postmaster().pid())
+                            .orElseThrow()
+                            .children()
+                            .map(ProcessHandle::pid)
+                            .filter(pid -> ProcFs.title(pid).contains("logger"))
+                            .findFirst()
+                            .orElseThrow();
+            ServerProcess process = ServerProcess.of(collector).orElseThrow();
+            assertThat(new ProcessBuilder("kill", "-STOP", "" + collector).start().waitFor())
+                    .isZero();
+            try {
+                a.mustRun(stop(StopMode.FAST));
+
+                assertThat(log.lines()).noneMatch(line -> line.startsWith("WARN"));
+                assertThat(process.alive()).isFalse();
+                assertThat(a.observe().control().orElseThrow().clusterState())
+                        .isEqualTo("shut down");
+            } finally {
+                process.kill();
+            }
         }
     }
 
