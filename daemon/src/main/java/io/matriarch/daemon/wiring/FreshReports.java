@@ -1,6 +1,7 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.http.Freshness;
+import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
@@ -48,7 +49,8 @@ final class FreshReports implements Freshness {
     @Override
     public CompletableFuture<MemberReport> report(Duration maxAge) {
         long now = ticker.nanos();
-        Optional<Picture> young = latest.filter(p -> now - p.at() <= maxAge.toNanos());
+        Optional<Picture> young =
+                latest.filter(p -> now - p.at() <= maxAge.toNanos() && isSteady(p.state()));
         if (young.isPresent()) {
             return CompletableFuture.completedFuture(with(young.get().state()));
         }
@@ -61,6 +63,19 @@ final class FreshReports implements Freshness {
                         })
                 .completeOnTimeout(Optional.empty(), PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(seen -> seen.map(p -> with(p.state())).orElseGet(this::silent));
+    }
+
+    /**
+     * A server that starts, stops or connects to its upstream changes within moments, so a shared
+     * observation would lag behind the server and the member key.
+     */
+    private boolean isSteady(LocalState state) {
+        return state.state() == MemberState.RUNNING
+                && state.status().filter(it -> !it.inRecovery() || it.streaming()).isPresent()
+                && control.report()
+                        .local()
+                        .filter(it -> it.state() == state.state() && it.role() == state.role())
+                        .isPresent();
     }
 
     private MemberReport with(LocalState state) {

@@ -42,7 +42,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** States of a member and a cluster in which responses have their optional fields. */
-final class SampleStates {
+public final class SampleStates {
     private static final Branch BRANCH =
             new Branch(2, List.of(new Branch.Switchpoint(1, new Lsn(100))));
 
@@ -161,7 +161,8 @@ final class SampleStates {
                 Optional.of("dc1"));
     }
 
-    private static LocalState running(Role role) {
+    /** A standby that streams. */
+    public static LocalState running(Role role) {
         Map<String, Object> sender =
                 Json.object(
 """

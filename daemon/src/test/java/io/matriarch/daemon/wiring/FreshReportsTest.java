@@ -3,6 +3,7 @@ package io.matriarch.daemon.wiring;
 import static io.matriarch.daemon.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.daemon.http.SampleStates;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FreshReportsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -41,10 +44,14 @@ class FreshReportsTest {
                     () -> now);
 
     private static MemberReport report() {
+        return report(MemberState.STARTING);
+    }
+
+    private static MemberReport report(MemberState state) {
         return new MemberReport(
                 "pg1",
                 "demo",
-                Optional.of(state(MemberState.STARTING)),
+                Optional.of(state(state)),
                 Health.GOOD,
                 false,
                 Optional.empty(),
@@ -71,7 +78,9 @@ class FreshReportsTest {
                 true,
                 state,
                 Role.REPLICA,
-                Optional.empty(),
+                SampleStates.running(Role.REPLICA)
+                        .status()
+                        .filter(any -> state == MemberState.RUNNING),
                 Optional.empty(),
                 Optional.empty(),
                 true,
@@ -94,16 +103,28 @@ class FreshReportsTest {
 
     @Test
     void aYoungPictureIsSharedUntilItOrTheMemberChanges() {
+        known = report(MemberState.RUNNING);
         reports.report(SECOND);
         looks.get(0).complete(state(MemberState.RUNNING));
         MemberReport first = reports.report(SECOND).join();
         assertThat(reports.report(SECOND).join()).isSameAs(first);
-        known = report();
+        known = report(MemberState.RUNNING);
         assertThat(reports.report(SECOND).join()).isNotSameAs(first).isEqualTo(first);
         assertThat(looks).hasSize(1);
         now += SECOND.toNanos() + 1;
         assertThat(reports.report(SECOND)).isNotDone();
         assertThat(looks).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STARTING, STARTING", "STARTING, RUNNING", "RUNNING, STOPPING"})
+    void anObservationIsNotSharedWhileTheServerChangesItsState(
+            MemberState observed, MemberState published) {
+        reports.report(SECOND);
+        looks.get(0).complete(state(observed));
+        known = report(published);
+
+        assertThat(reports.report(SECOND)).isNotDone();
     }
 
     @Test
