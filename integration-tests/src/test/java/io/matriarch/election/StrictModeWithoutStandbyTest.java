@@ -30,6 +30,23 @@ class StrictModeWithoutStandbyTest {
         warnsOnceAndWaits(Plans.quorum());
     }
 
+    /** Patroni's acceptance suite stops the leader's daemon, and then looks for the warning. */
+    @Test
+    void theWarningComesSoonIfNoStandbyIsOnItsWay() throws Exception {
+        Node former = cluster.start(Plans.strict(Plans.synchronous()).withMembers(2));
+        Node promoted = cluster.awaitSynchronous(former, cluster.others(former));
+        cluster.switchover(former, promoted);
+        cluster.awaitSynchronous(promoted, List.of(former));
+        assertThat(promoted.logLines(WARNING)).as("warnings of a switchover").isEmpty();
+        former.clearLog();
+
+        promoted.stop();
+        cluster.awaitPrimary(List.of(former));
+
+        cluster.awaitWithin(
+                Duration.ofSeconds(3), "the warning", () -> !former.logLines(WARNING).isEmpty());
+    }
+
     private void warnsOnceAndWaits(LabPlan plan) throws Throwable {
         Node former = cluster.start(Plans.strict(plan).withMembers(2));
         Node promoted = cluster.awaitSynchronous(former, cluster.others(former));

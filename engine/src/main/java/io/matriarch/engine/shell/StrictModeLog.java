@@ -16,6 +16,9 @@ final class StrictModeLog {
     /** After a switchover or a restart, the standbys need a moment to connect. */
     private static final Duration GRACE = ProblemCode.COMMITS_WAITING.grace();
 
+    /** A former primary begins its start within this time after a switchover. */
+    private static final Duration GRACE_WITHOUT_STANDBY = Duration.ofSeconds(2);
+
     private OptionalLong blockedSince = OptionalLong.empty();
     private boolean warned;
 
@@ -30,12 +33,16 @@ final class StrictModeLog {
                         && s.settings().synchronous().strict()
                         && new SyncCandidates(s).fit().isEmpty();
         blockedSince = s.since(blockedSince, blocked);
-        boolean lasting = blocked && !s.isWithin(blockedSince, GRACE);
+        boolean lasting = blocked && (warned || !s.isWithin(blockedSince, grace(s)));
         if (lasting && !warned) {
             LOG.warn(
                     "No active replication connections from Patroni members and"
                             + " synchronous_mode_strict is requested. Commits will be delayed.");
         }
         warned = lasting;
+    }
+
+    private static Duration grace(Situation s) {
+        return new SyncCandidates(s).isAnyExpected() ? GRACE : GRACE_WITHOUT_STANDBY;
     }
 }

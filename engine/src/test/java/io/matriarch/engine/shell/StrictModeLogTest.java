@@ -4,16 +4,14 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static io.matriarch.engine.model.Records.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.model.StandbyNames;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StrictModeLogTest {
     private static final String WARNING =
@@ -28,28 +26,34 @@ class StrictModeLogTest {
     }
 
     private static List<String> logged(Situations... cycles) {
-        Logger logger = (Logger) LoggerFactory.getLogger(HaMember.class);
-        Level before = logger.getLevel();
-        ListAppender<ILoggingEvent> appender = new ListAppender<>();
-        appender.start();
-        logger.setLevel(Level.WARN);
-        logger.addAppender(appender);
-        try {
-            StrictModeLog log = new StrictModeLog();
-            for (int i = 0; i < cycles.length; i++) {
-                log.update(
-                        with(
-                                cycles[i].now(),
-                                "now",
-                                Situations.NOW + Duration.ofSeconds(5L * i).toNanos()));
-            }
-        } finally {
-            logger.detachAppender(appender);
-            logger.setLevel(before);
+        return logged(Duration.ofSeconds(5), cycles);
+    }
+
+    private static List<String> logged(Duration interval, Situations... cycles) {
+        StrictModeLog log = new StrictModeLog();
+        return Warnings.during(
+                () -> {
+                    for (int i = 0; i < cycles.length; i++) {
+                        long now = Situations.NOW + interval.toNanos() * i;
+                        log.update(with(cycles[i].now(), "now", now));
+                    }
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stopped, false, 1",
+        "running, true, 1",
+        "running, false, 0",
+        "starting, false, 0",
+        "creating replica, false, 0"
+    })
+    void warnsSoonerIfNoStandbyIsOnItsWay(String state, boolean nosync, int warnings) {
+        Situations cycle = alone().withoutKey("c").inState("b", state);
+        if (nosync) {
+            cycle.publishing("b", Map.of("nosync", true));
         }
-        return appender.list.stream()
-                .map(event -> "[" + event.getLevel() + "] " + event.getFormattedMessage())
-                .toList();
+        assertThat(logged(Duration.ofSeconds(2), cycle, cycle)).hasSize(warnings);
     }
 
     @Test

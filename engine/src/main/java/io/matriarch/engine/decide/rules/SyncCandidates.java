@@ -5,14 +5,17 @@ import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Settings.Synchronous;
 import io.matriarch.engine.model.SyncSites;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Which standbys commits could wait for, and why others may not be waited for. */
@@ -20,6 +23,13 @@ public final class SyncCandidates {
     private static final String OPTS_OUT = "has asked not to be synchronous";
 
     private static final List<String> STATES = List.of("async", "potential", "quorum", "sync");
+
+    private static final Set<MemberState> RUNNING_OR_STARTING =
+            EnumSet.of(
+                    MemberState.RUNNING,
+                    MemberState.STARTING,
+                    MemberState.RESTARTING,
+                    MemberState.CREATING_REPLICA);
 
     private final Situation s;
     private final Synchronous settings;
@@ -71,6 +81,16 @@ public final class SyncCandidates {
             }
         }
         return names;
+    }
+
+    /** Whether a member that commits could wait for is running or starting, by its member key. */
+    public boolean isAnyExpected() {
+        return s.cluster().members().values().stream()
+                .filter(member -> !member.name().equals(s.me().name()))
+                .filter(member -> !member.tags().nosync() && sites.allows(member))
+                .filter(member -> Cascade.usableUpstream(s.cluster(), member).isEmpty())
+                .flatMap(member -> MemberState.parse(member.state()).stream())
+                .anyMatch(RUNNING_OR_STARTING::contains);
     }
 
     private boolean isUnreachable(Member member) {
