@@ -48,6 +48,11 @@ public record Reason(Kind kind, String words, String sentence, String remedy) {
         return new Reason(Kind.OTHER, words, words, "");
     }
 
+    /** It has a remedy, and is not just a preference for another member. */
+    public boolean needsOperator() {
+        return !yields() && !remedy.isEmpty();
+    }
+
     /** The member could lead, and would if the other one were not there. */
     public boolean yields() {
         return kind == Kind.SECOND;

@@ -2,10 +2,15 @@ package io.matriarch.engine.shell;
 
 import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.Situation;
+import java.util.HashSet;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs each decision once, and repeats an unchanged one as a heartbeat. */
+/**
+ * Logs each decision once, and repeats an unchanged one as a heartbeat. A wait for the operator is
+ * a warning, because many installations log nothing below that level.
+ */
 final class DecisionLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(HaMember.class);
@@ -14,6 +19,9 @@ final class DecisionLog {
     private static final Logger HEARTBEAT = LoggerFactory.getLogger(HaMember.HEARTBEAT);
 
     private static final String FORMAT = "{} [rule {}]";
+
+    /** The warnings since the cluster last had a leader. */
+    private final Set<String> warned = new HashSet<>();
 
     private Decision last = Decision.NONE;
     private long loggedAt;
@@ -25,7 +33,13 @@ final class DecisionLog {
     void decided(Situation s, Decision decision) {
         // Idle cycles are loop_wait apart, give or take some milliseconds.
         boolean heartbeat = s.now() - loggedAt >= s.settings().loopWait().toNanos() / 10 * 9;
-        if (decision.rule() != last.rule() || !decision.message().equals(last.message())) {
+        if (!s.unlockedOrUnseen()) {
+            warned.clear();
+        }
+        if (decision.waitsForOperator(s) && warned.add(decision.message())) {
+            loggedAt = s.now();
+            LOG.warn(FORMAT, decision.message(), decision.rule());
+        } else if (decision.rule() != last.rule() || !decision.message().equals(last.message())) {
             loggedAt = s.now();
             LOG.info(FORMAT, decision.message(), decision.rule());
         } else if (heartbeat && HEARTBEAT.isInfoEnabled()) {

@@ -186,18 +186,14 @@ final class Campaigning {
         boolean overdue =
                 !Maintenance.requiresCandidate(s)
                         && Candidacy.dueRequest(s).flatMap(FailoverRequest::leader).isPresent()
-                        && !s.wasLeaseFreedWithin(Vacancy.deferral(s));
+                        && Vacancy.isOverdue(s);
         return withRemedy(s, overdue ? move.clearingFailoverKey(s) : move);
     }
 
     /** A wait that outlasts an ordinary failover also logs what ends it. */
     private static Move withRemedy(Situation s, Move move) {
         return move.reasons().stream()
-                .filter(
-                        reason ->
-                                !reason.yields()
-                                        && !reason.remedy().isEmpty()
-                                        && !s.wasLeaseFreedWithin(Vacancy.deferral(s)))
+                .filter(reason -> reason.needsOperator() && Vacancy.isOverdue(s))
                 .findFirst()
                 .map(reason -> move.adding(reason.remedy()))
                 .orElse(move);

@@ -2,6 +2,8 @@ package io.matriarch.engine.decide.loop;
 
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
@@ -57,6 +59,21 @@ public record Decision(
                         effect ->
                                 effect instanceof Effect.Start start
                                         && start.action() instanceof PostgresAction.FetchWal);
+    }
+
+    /**
+     * The cluster has had no leader for longer than a failover takes, and this member can do
+     * nothing about that. Another member's bootstrap and maintenance mode are no such wait.
+     */
+    public boolean waitsForOperator(Situation observed) {
+        Situation s = observed.withMemory(memory);
+        if (s.view().isEmpty() || s.settings().pause() || !Vacancy.isOverdue(s)) {
+            return false;
+        }
+        boolean bootstrapping = s.cluster().initialize().equals(Optional.of(""));
+        return state == HaState.WITHOUT_DATA
+                ? effects.isEmpty() && !bootstrapping
+                : reasons.stream().anyMatch(Reason::needsOperator);
     }
 
     /** This member has won the election. */

@@ -14,6 +14,7 @@ import io.matriarch.engine.decide.rules.SyncKey;
 import io.matriarch.engine.decide.rules.SynchronousRules;
 import io.matriarch.engine.decide.rules.Upstreams;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.Upstream;
@@ -105,6 +106,10 @@ final class WithoutData {
                 .filter(leader -> !SyncKey.allowsBaseBackupFrom(s, leader))
                 .isPresent()) {
             return ": the /sync key lists this member, and the new leader has not updated that key yet";
+        }
+        if (s.cluster().systemId().isPresent() && Vacancy.isOverdue(s)) {
+            return ": the DCS has a cluster, but no leader. Start a member that has data, or restore a backup. To start over with an empty cluster, stop all daemons and run: matriarchctl remove "
+                    + s.me().scope();
         }
         return ClusterKeys.isInitializeMalformed(s)
                 ? ": the initialize key holds no system identifier; if no member has data, remove it"

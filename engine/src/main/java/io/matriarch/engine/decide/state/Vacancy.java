@@ -98,6 +98,11 @@ public record Vacancy(
         return s.settings().ttl().compareTo(MIN_DEFERRAL) < 0 ? MIN_DEFERRAL : s.settings().ttl();
     }
 
+    /** The cluster has had no leader for longer than an ordinary failover takes. */
+    public static boolean isOverdue(Situation s) {
+        return s.unlocked() && !s.wasLeaseFreedWithin(deferral(s));
+    }
+
     /** The members that this one no longer waits for. */
     public Set<String> deferralOver(Situation s) {
         return expired(deferredSince, deferral(s), s);
