@@ -31,7 +31,7 @@ final class Migration {
                     "matriarch --validate-config FILE",
                     "(matriarchctl|patronictl) -c FILE (list|(pause|resume) --wait)",
                     "sed -i 's/[^/']+/[^/']+/' FILE",
-                    "curl( --(silent|fail|retry \\d+|retry-delay \\d+|retry-connrefused|output /dev/null))+"
+                    "curl( --(silent|show-error|fail|retry \\d+|retry-delay \\d+|retry-connrefused|output /dev/null))+"
                             + " http://127\\.0\\.0\\.1:\\d+/(readiness|config)");
 
     private static final int END_SECONDS = 30;
