@@ -7,6 +7,7 @@ import com.ecwid.consul.v1.ConsulRawClient;
 import com.ecwid.consul.v1.Request;
 import io.matriarch.backend.Daemons;
 import io.matriarch.backend.LateResponse;
+import io.matriarch.backend.TlsErrors;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
 import java.net.ConnectException;
@@ -14,7 +15,6 @@ import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -24,8 +24,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.http.conn.ConnectTimeoutException;
 
 /**
@@ -51,6 +49,15 @@ final class Agent implements AutoCloseable {
         this.token = token;
         this.connections = connections;
         this.threads = Executors.newCachedThreadPool(Daemons.named("consul-" + purpose));
+    }
+
+    /** Runs a call without blocking the caller. After {@link #close}, the call is not run. */
+    CompletableFuture<Void> inBackground(Runnable call) {
+        try {
+            return CompletableFuture.runAsync(call, threads);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Sends a request once. */
@@ -158,12 +165,10 @@ final class Agent implements AutoCloseable {
     }
 
     private static Unanswered.Kind kind(Throwable failure) {
+        if (TlsErrors.isRejection(failure)) {
+            return Unanswered.Kind.BAD_TLS;
+        }
         for (Throwable t = failure; t != null; t = t.getCause()) {
-            if (t instanceof CertificateException
-                    || t instanceof SSLPeerUnverifiedException
-                    || refusedHandshake(t)) {
-                return Unanswered.Kind.BAD_TLS;
-            }
             if (t instanceof ConnectException
                     || t instanceof ConnectTimeoutException
                     || t instanceof NoRouteToHostException
@@ -172,15 +177,6 @@ final class Agent implements AutoCloseable {
             }
         }
         return Unanswered.Kind.LOST;
-    }
-
-    /** A connection that breaks during the handshake refuses nothing. */
-    static boolean refusedHandshake(Throwable t) {
-        String message = String.valueOf(t.getMessage());
-        return message.contains("Received fatal alert")
-                || message.contains("Unsupported or unrecognized SSL message")
-                || t instanceof SSLHandshakeException
-                        && !(t.getCause() instanceof java.io.EOFException);
     }
 
     @Override

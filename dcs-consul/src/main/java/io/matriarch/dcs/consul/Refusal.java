@@ -1,5 +1,6 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.TlsErrors;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class Refusal {
             int said = socket.getInputStream().read();
             LOG.debug("{} accepted the TLS handshake (read returned {})", address, said);
         } catch (IOException e) {
-            if (e instanceof SSLException alert && Agent.refusedHandshake(alert)) {
+            if (e instanceof SSLException alert && TlsErrors.isRejection(alert)) {
                 return Optional.of(alert);
             }
             LOG.debug("{} sent no TLS alert: {}", address, ErrorText.of(e));

@@ -5,12 +5,11 @@ import io.etcd.jetcd.common.exception.EtcdException;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.matriarch.backend.TlsErrors;
 import io.matriarch.spi.ErrorText;
-import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLHandshakeException;
 
 /**
  * What a failed request means, by what can be done next. etcd's codes alone do not tell: the text
@@ -55,7 +54,7 @@ enum Fault {
     }
 
     static Fault of(Throwable failure) {
-        if (tlsRefused(failure)) {
+        if (TlsErrors.isRejection(failure)) {
             return BAD_TLS;
         }
         String text = description(failure);
@@ -176,17 +175,5 @@ enum Fault {
 
     private static Status.Code code(ErrorCode code) {
         return Status.Code.valueOf(code.name());
-    }
-
-    private static boolean tlsRefused(Throwable failure) {
-        for (Throwable t = failure; t != null; t = t.getCause()) {
-            if (t instanceof SSLHandshakeException
-                    || t instanceof CertificateException
-                    || t.getClass().getSimpleName().equals("NotSslRecordException")
-                    || String.valueOf(t.getMessage()).contains("Received fatal alert")) {
-                return true;
-            }
-        }
-        return false;
     }
 }

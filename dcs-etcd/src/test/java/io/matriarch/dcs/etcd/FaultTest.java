@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import java.net.ConnectException;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
 /** What people read of a failure. */
@@ -36,5 +37,13 @@ class FaultTest {
         Throwable unsent = new TimeoutException("nothing was sent before the deadline");
         assertThat(Fault.text(unsent)).isEqualTo("nothing was sent before the deadline");
         assertThat(Fault.said(unsent)).isFalse();
+    }
+
+    /** Netty ends the handshake with a frozen server in this way. */
+    @Test
+    void aHandshakeThatTimesOutIsNoTlsMisconfiguration() {
+        Throwable timeout = new SSLHandshakeException("handshake timed out after 10000ms");
+        assertThat(Fault.of(Status.UNAVAILABLE.withCause(timeout).asRuntimeException()))
+                .isEqualTo(Fault.UNREACHABLE);
     }
 }

@@ -130,6 +130,13 @@ final class Connection implements AutoCloseable {
         return settings.connectString();
     }
 
+    /** Why there is no connection, as far as that is known. */
+    String failure() {
+        return "no connection to ZooKeeper at "
+                + servers()
+                + tls.handshakeFailure().map(reason -> " (" + reason + ")").orElse("");
+    }
+
     /** The library knows earlier than its events tell that a connection is gone. */
     Optional<Live> live() {
         return live.filter(known -> known.handle().getState().isConnected());

@@ -136,10 +136,7 @@ final class Sessions implements AutoCloseable {
                 }
                 if (closed || deadline.passed()) {
                     throw new DcsException.NotApplied(
-                            "could not "
-                                    + what
-                                    + ": no connection to ZooKeeper at "
-                                    + current.servers());
+                            "could not " + what + ": " + current.failure());
                 }
             }
         }

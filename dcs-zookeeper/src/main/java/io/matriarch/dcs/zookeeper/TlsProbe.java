@@ -2,7 +2,6 @@ package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.backend.HostAddresses;
 import io.matriarch.backend.TlsCredentials;
-import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.tls.TrustEveryone;
 import java.io.IOException;
@@ -45,9 +44,9 @@ final class TlsProbe {
      * Shakes hands with a server and leaves.
      *
      * @return the certificate that it showed; empty if it cannot be reached
-     * @throws DcsException.Misconfigured if one of the two does not trust the other
+     * @throws SSLException if the handshake fails
      */
-    Optional<X509Certificate> ask(InetSocketAddress server) {
+    Optional<X509Certificate> ask(InetSocketAddress server) throws SSLException {
         try (Socket plain = new Socket()) {
             plain.connect(server, PATIENCE_MILLIS);
             plain.setSoTimeout(PATIENCE_MILLIS);
@@ -59,7 +58,7 @@ final class TlsProbe {
                 return Optional.of(shown);
             }
         } catch (SSLException e) {
-            throw failed(server, e);
+            throw e;
         } catch (IOException e) {
             LOG.debug("could not connect to {}: {}", server, e.getMessage());
             return Optional.empty();
@@ -83,21 +82,20 @@ final class TlsProbe {
         return socket;
     }
 
-    private DcsException.Misconfigured failed(InetSocketAddress server, SSLException e) {
+    /** The message for a failure of {@link #ask}, with the settings to check. */
+    String describe(InetSocketAddress server, SSLException e) {
         String way =
                 tellsOfNames(e)
                         ? "; unlike Patroni, Matriarch verifies the host name: use a name from the"
                                 + " certificate in hosts, issue a certificate for this host, or turn"
                                 + " verification off with verify: false in section "
-                        : "; check cacert, cert, key and verify in section ";
-        return new DcsException.Misconfigured(
-                "could not establish a TLS connection to ZooKeeper at "
-                        + HostAddresses.authority(server)
-                        + ": "
-                        + ErrorText.of(e)
-                        + way
-                        + section,
-                e);
+                        : "; check use_ssl, cacert, cert, key and verify in section ";
+        return "could not establish a TLS connection to ZooKeeper at "
+                + HostAddresses.authority(server)
+                + ": "
+                + ErrorText.of(e)
+                + way
+                + section;
     }
 
     /** The JDK has no type of its own for a good certificate of another host. */

@@ -1,7 +1,9 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.backend.PemFiles;
+import io.matriarch.backend.TlsErrors;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.tls.Pem;
@@ -16,7 +18,10 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import javax.net.ssl.SSLException;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.slf4j.Logger;
@@ -32,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * is preceded by one of our own, whose failure is a clear sentence. With {@code verify} off, the
  * certificate that such an attempt is shown is the one that is trusted.
  *
+ * <p>The settings count as wrong only if the handshake with every server ends in a rejection. One
+ * server can have an expired certificate while the others work.
+ *
  * <p>Safe for use by any thread.
  */
 final class TlsStores implements AutoCloseable {
@@ -40,12 +48,19 @@ final class TlsStores implements AutoCloseable {
     private final Optional<ZooKeeperSettings.TlsFiles> files;
     private final Optional<PemFiles> pemFiles;
     private final String section;
+    private final List<String> servers;
     private final String password = HexFormat.of().formatHex(random());
     private Optional<KeyDirectory> folder = Optional.empty();
     private boolean closed;
     private volatile Optional<DcsException.Misconfigured> distrusted = Optional.empty();
 
+    /** The failed handshakes since the last connection, by server. */
+    private final Map<String, HandshakeFailure> failures = new ConcurrentSkipListMap<>();
+
+    private record HandshakeFailure(String message, boolean rejection) {}
+
     TlsStores(ZooKeeperSettings settings) {
+        this.servers = settings.hosts().stream().map(HostAddresses::authority).toList();
         this.files = settings.tls();
         this.section = settings.section();
         this.pemFiles = files.map(this::pemFiles);
@@ -121,11 +136,32 @@ final class TlsStores implements AutoCloseable {
             TlsProbe probe = probe();
             boolean shown = !files.get().verify();
             Optional<X509Certificate> certificate =
-                    shown || again ? probe.ask(server) : Optional.empty();
+                    shown || again ? handshake(probe, server) : Optional.empty();
             store(config, shown ? certificate : Optional.empty(), probe);
         } catch (DcsException.Misconfigured e) {
             distrusted = Optional.of(e);
         }
+    }
+
+    private Optional<X509Certificate> handshake(TlsProbe probe, InetSocketAddress server) {
+        String address = HostAddresses.authority(server);
+        try {
+            Optional<X509Certificate> certificate = probe.ask(server);
+            failures.remove(address);
+            return certificate;
+        } catch (SSLException e) {
+            String message = probe.describe(server, e);
+            failures.put(address, new HandshakeFailure(message, TlsErrors.isRejection(e)));
+            if (servers.stream().map(failures::get).allMatch(it -> it != null && it.rejection())) {
+                throw new DcsException.Misconfigured(message, e);
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** The message of a failed handshake since the last connection, if there was one. */
+    Optional<String> handshakeFailure() {
+        return failures.values().stream().map(HandshakeFailure::message).findFirst();
     }
 
     /**
@@ -139,6 +175,7 @@ final class TlsStores implements AutoCloseable {
 
     /** The library is through: whatever was wrong is not any more. */
     void connected() {
+        failures.clear();
         distrusted = Optional.empty();
     }
 

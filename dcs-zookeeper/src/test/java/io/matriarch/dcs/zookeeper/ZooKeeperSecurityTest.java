@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.conformance.Opening;
+import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.conformance.tls.LoopbackCertificates;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
@@ -112,6 +113,45 @@ class ZooKeeperSecurityTest {
             misconfigured(section, "use a name from the certificate in hosts");
             section.put("verify", "false");
             proves(section);
+        }
+    }
+
+    @Test
+    void oneServerWithAWrongCertificateIsNoMisconfiguration() throws IOException {
+        LoopbackCertificates made = new LoopbackCertificates(folder);
+        try (Ensemble ensemble = Ensemble.startTls(made);
+                FaultProxy good = FaultProxy.before(secureAddress(ensemble))) {
+            Map<String, Object> section = tls(ensemble, made);
+            String notInCertificate = ensemble.hosts().replace("127.0.0.1", "127.0.0.2");
+            section.put("hosts", notInCertificate + ",127.0.0.1:" + good.address().getPort());
+            good.cut();
+            try (Dcs dcs = member(section)) {
+                assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(8)))
+                        .isInstanceOf(DcsException.NotApplied.class)
+                        .hasMessageContaining("use a name from the certificate in hosts");
+                good.heal();
+                assertThat(dcs.read(Opening.SCOPE, Opening.within(30)).entries()).isEmpty();
+            }
+        }
+    }
+
+    private static InetSocketAddress secureAddress(Ensemble ensemble) {
+        return new InetSocketAddress(
+                "127.0.0.1", Integer.parseInt(ensemble.hosts().replaceAll(".*:", "")));
+    }
+
+    /** A server that is shutting down closes the connection in the same way as the plain port. */
+    @Test
+    void anInterruptedHandshakeIsNoMisconfiguration() throws IOException {
+        LoopbackCertificates made = new LoopbackCertificates(folder);
+        try (Ensemble ensemble = Ensemble.startTls(made)) {
+            Map<String, Object> section = tls(ensemble, made);
+            section.put("hosts", "127.0.0.1:" + ensemble.address(0).getPort());
+            try (Dcs dcs = member(section)) {
+                assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(6)))
+                        .isInstanceOf(DcsException.NotApplied.class)
+                        .hasMessageContaining("could not establish a TLS connection");
+            }
         }
     }
 
