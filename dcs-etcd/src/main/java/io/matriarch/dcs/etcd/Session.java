@@ -67,8 +67,12 @@ final class Session {
             new AtomicReference<>(Optional.empty());
     private volatile long wanted;
 
-    /** The newest term that an answer was given in; 0 before the first. */
-    private final AtomicLong seenTerm = new AtomicLong();
+    /**
+     * The term of the latest response; 0 before the first. Terms are compared for equality, because
+     * a restored etcd counts them from the start. A response that arrives out of order costs at
+     * most one more lease.
+     */
+    private volatile long seenTerm;
 
     Session(Calls calls, Ticker ticker, Duration ttl) {
         this.calls = calls;
@@ -105,7 +109,7 @@ final class Session {
 
     /** Of any answer: no leader of an earlier term can know a lease that is granted from now on. */
     void sawTerm(long term) {
-        seenTerm.accumulateAndGet(term, Math::max);
+        seenTerm = term;
     }
 
     boolean has(long id) {
@@ -124,8 +128,7 @@ final class Session {
      * What came of prolonging the lease.
      *
      * @param alive empty if there is no lease that can be relied on
-     * @param makeshift it holds only as long as there is no other: an earlier leader of etcd knows
-     *     it
+     * @param makeshift it holds only as long as there is no other: another leader of etcd knows it
      */
     private record Prolonged(Optional<Alive> alive, boolean makeshift) {
         static final Prolonged NOT = new Prolonged(Optional.empty(), false);
@@ -143,7 +146,7 @@ final class Session {
     /** The lease, if it is valid for more than this time without another renewal. */
     Optional<Long> lasting(Duration time) {
         return granted.get()
-                .filter(lease -> lease.wanted() == wanted && lease.term() >= seenTerm.get())
+                .filter(lease -> lease.wanted() == wanted && lease.term() == seenTerm)
                 .filter(lease -> lease.endsAt() - ticker.nanos() > time.toNanos())
                 .map(Granted::id);
     }
@@ -169,7 +172,7 @@ final class Session {
                 long term = alive.term().orElseThrow();
                 sawTerm(term);
                 lease.get().proven(alive.sentAt());
-                return new Prolonged(inTime, term > lease.get().term());
+                return new Prolonged(inTime, term != lease.get().term());
             }
             LOG.info("the etcd lease of this member may have expired; requesting a new lease");
         } catch (StoreRejected e) {
@@ -242,7 +245,7 @@ final class Session {
 
     /** Of a lease that was granted by several endpoints all but one run out unused. */
     private Alive granted(long ttl, Deadline deadline) {
-        long before = seenTerm.get();
+        long before = seenTerm;
         Alive fresh =
                 calls.call(
                         "get an etcd lease",
@@ -255,7 +258,7 @@ final class Session {
                                     .thenApply(answer -> fresh(sentAt, answer));
                         });
         long seconds = TimeUnit.NANOSECONDS.toSeconds(fresh.ttlNanos());
-        long term = before == 0 ? seenTerm.get() : before;
+        long term = before == 0 ? seenTerm : Math.min(before, seenTerm);
         granted.set(
                 Optional.of(
                         new Granted(

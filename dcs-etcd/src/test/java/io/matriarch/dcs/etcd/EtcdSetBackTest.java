@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Snapshot;
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,5 +43,37 @@ class EtcdSetBackTest {
             Snapshot seen = dcs.read(Opening.SCOPE, Opening.within(10));
             assertThat(seen.members().get("a").text()).isEqualTo("since");
         }
+    }
+
+    /** A restored etcd also counts its Raft terms from the start. Each restart is an election. */
+    @Test
+    void theLeaseIsStillReplacedAfterEachElection() throws IOException {
+        try (EtcdCluster etcd = EtcdCluster.start(1);
+                Dcs dcs = Opened.patientMember(Map.of("hosts", etcd.hosts()), "a")) {
+            restart(etcd);
+            renewedLease(dcs);
+            etcd.kill(0);
+            etcd.loseData(0);
+            etcd.restart(0);
+            etcd.awaitQuorum();
+            String restored = renewedLease(dcs);
+            assertThat(renewedLease(dcs)).as("without an election").isEqualTo(restored);
+
+            restart(etcd);
+
+            assertThat(renewedLease(dcs)).as("after an election").isNotEqualTo(restored);
+        }
+    }
+
+    private static void restart(EtcdCluster etcd) {
+        etcd.kill(0);
+        etcd.restart(0);
+        etcd.awaitQuorum();
+    }
+
+    private static String renewedLease(Dcs dcs) {
+        renew(dcs);
+        Snapshot snapshot = dcs.read(Opening.SCOPE, Opening.within(10));
+        return snapshot.entry(EntryKind.LEADER).orElseThrow().session().orElseThrow();
     }
 }
