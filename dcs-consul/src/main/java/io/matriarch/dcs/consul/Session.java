@@ -150,6 +150,10 @@ final class Session {
     private boolean renewed(Created session, Deadline deadline) {
         long lastSentAt = session.renewedAt().get();
         long sentAt = ticker.nanos();
+        if (sentAt - lastSentAt >= session.life().toNanos()) {
+            // No reply could count, and the request would only delay the expiry of the leader key.
+            return false;
+        }
         Answer answer =
                 calls.call(
                         "renew the Consul session",

@@ -370,6 +370,31 @@ class ConsulWireTest {
         }
     }
 
+    /** That renewal could not count, but would keep the leader key for another ttl. */
+    @Test
+    void aSessionThatMayHaveExpiredIsNotRenewed() throws IOException {
+        AtomicLong ahead = new AtomicLong();
+        Ticker clock = () -> System.nanoTime() + ahead.get();
+        Duration ttl = Duration.ofMinutes(1);
+        try (RecordingWay way = new RecordingWay(consul.host(0));
+                Dcs late =
+                        Opened.open(
+                                Map.of("host", way.host()),
+                                Optional.of("late"),
+                                ttl,
+                                Opened.NOBODY,
+                                clock)) {
+            proven(late, clock);
+            String session = leaderSession();
+            ahead.set(ttl.toNanos());
+
+            proven(late, clock);
+
+            assertThat(leaderSession()).isNotEqualTo(session);
+            assertThat(way.queries("/v1/session/renew")).isEmpty();
+        }
+    }
+
     private static Lease proven(Dcs dcs, Ticker clock) {
         Deadline deadline = Deadline.after(clock, Duration.ofSeconds(5));
         return dcs.renew(Snapshot.empty(0), LeaderUpdate.NONE, deadline).applied().orElseThrow();
