@@ -6,6 +6,7 @@ import io.matriarch.backend.Doubt;
 import io.matriarch.backend.LateResponse;
 import io.matriarch.backend.Lifetime;
 import io.matriarch.backend.ResponseTimes;
+import io.matriarch.backend.UpdateWait;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
@@ -79,6 +80,11 @@ final class Calls implements AutoCloseable {
     /** A request about the agent itself. */
     Answer callAgent(String what, Ask ask, Deadline deadline) {
         return new Call(what, Repeat.HARMLESS, ask, deadline).run();
+    }
+
+    /** Runs the write that follows a renewal, and waits for it as {@link UpdateWait} says. */
+    void writeUpdate(Runnable write, Deadline deadline) {
+        UpdateWait.await(agent.inBackground(write), responseTimes.timeoutNanos(true), deadline);
     }
 
     /** Waits, but not beyond the deadline or {@link #close}. */

@@ -126,7 +126,7 @@ final class ConsulDcs implements Dcs {
         return new Membership(
                 session,
                 record,
-                new LeaderRecord(name, keys, store, session, record, memory, ticker),
+                new LeaderRecord(name, keys, calls, store, session, record, memory, ticker),
                 new ServiceRecord(scope.name(), name, section.registration(), calls));
     }
 

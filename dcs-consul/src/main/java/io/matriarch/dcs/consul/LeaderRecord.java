@@ -10,7 +10,6 @@ import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Ticker;
 import io.matriarch.spi.Value;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,15 +41,13 @@ import org.slf4j.LoggerFactory;
 final class LeaderRecord {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderRecord.class);
 
-    /** What rides along with a renewal gets no more than this of its time. */
-    private static final Duration FOR_EXTRAS = Duration.ofSeconds(1);
-
     /** The record as this process last wrote or recognised it. */
     private record Held(long index, long epoch) {}
 
     private final String name;
     private final String key;
     private final Keys keys;
+    private final Calls calls;
     private final KeyValues store;
     private final Session session;
     private final MemberRecord member;
@@ -63,6 +60,7 @@ final class LeaderRecord {
     LeaderRecord(
             String name,
             Keys keys,
+            Calls calls,
             KeyValues store,
             Session session,
             MemberRecord member,
@@ -71,6 +69,7 @@ final class LeaderRecord {
         this.name = name;
         this.key = keys.of(EntryKind.LEADER);
         this.keys = keys;
+        this.calls = calls;
         this.store = store;
         this.session = session;
         this.member = member;
@@ -88,7 +87,7 @@ final class LeaderRecord {
         Claim claim = new Claim(what, deadline);
         Outcome<Lease> outcome = lateWrites.over(claim.doubt, claim::run);
         if (outcome.isApplied()) {
-            write(update, claim.id, deadline.atMost(FOR_EXTRAS));
+            write(update, claim.id, deadline);
         }
         return outcome;
     }
@@ -191,11 +190,15 @@ final class LeaderRecord {
         List<Txn.Op> ops = new ArrayList<>();
         add(ops, EntryKind.STATUS, update.status());
         add(ops, EntryKind.FAILSAFE, update.failsafe());
-        if (ops.isEmpty()) {
-            return;
-        }
-        try {
+        if (!ops.isEmpty()) {
             Txn txn = Txn.of(Txn.heldBy(key, id)).with(ops);
+            calls.writeUpdate(() -> send(txn, update, deadline), deadline);
+        }
+    }
+
+    /** Runs on another thread, possibly after the renewal has returned. */
+    private void send(Txn txn, LeaderUpdate update, Deadline deadline) {
+        try {
             Txn.End end = store.txn("write the /status key", Calls.Repeat.NEVER, txn, deadline);
             if (end instanceof Txn.Refused refused) {
                 LOG.warn("could not write the /status key: {}", refused.why());

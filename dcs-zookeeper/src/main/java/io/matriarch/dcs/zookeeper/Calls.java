@@ -96,10 +96,20 @@ final class Calls {
             return deadline;
         }
 
-        /** Waits for the answer to a request that was sent in this round. */
+        /**
+         * Waits for the answer to a request that was sent in this round. The request has succeeded,
+         * or a znode is not as expected and can be read again. Any other error is thrown.
+         */
         <T> Answer<T> answer(CompletableFuture<Answer<T>> reply) {
+            return answer(reply, Code.OK);
+        }
+
+        /** The same, for a caller that handles one more error. */
+        <T> Answer<T> answer(CompletableFuture<Answer<T>> reply, Code handled) {
             Answer<T> answer = waited(reply);
-            reject(answer.code());
+            if (!answer.is(handled)) {
+                reject(answer.code());
+            }
             return answer;
         }
 
@@ -218,6 +228,11 @@ final class Calls {
         return call(what, deadline, () -> false, round);
     }
 
+    /** How long a write may take while ZooKeeper is as slow as it was in the last commit. */
+    long commitTimeoutNanos() {
+        return commitTime.timeoutNanos();
+    }
+
     private boolean isSlow() {
         return commitTime.timeoutNanos() > LEAST.toNanos();
     }
@@ -233,14 +248,15 @@ final class Calls {
     /** Some answers no repetition can mend. */
     private static void reject(String what, String section, Code code) {
         switch (code) {
+            case OK, NONODE, NODEEXISTS, BADVERSION -> {}
             case AUTHFAILED -> throw credentials("could not " + what + ": ", section);
             case NOAUTH, INVALIDACL ->
                     throw new DcsException.Misconfigured(
                             "could not "
                                     + what
-                                    + ": ZooKeeper rejected the request ("
-                                    + ErrorCodes.text(code)
-                                    + "); check auth_data and set_acls in section "
+                                    + ": "
+                                    + ErrorCodes.rejection(code)
+                                    + "; check auth_data and set_acls in section "
                                     + section
                                     + ", and the ACLs of the znodes");
             case UNIMPLEMENTED ->
@@ -248,7 +264,9 @@ final class Calls {
                             "could not "
                                     + what
                                     + ": the ZooKeeper server is older than 3.6; upgrade it");
-            default -> {}
+            default ->
+                    throw new DcsException.NotApplied(
+                            "could not " + what + ": " + ErrorCodes.rejection(code));
         }
     }
 }

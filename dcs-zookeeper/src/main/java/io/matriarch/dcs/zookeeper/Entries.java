@@ -23,8 +23,8 @@ import org.apache.zookeeper.data.Stat;
  *
  * <p>ZooKeeper compares the count of writes, which begins anew with each znode. A znode that was
  * deleted and created again between that read and the write would pass for the old one if it has
- * been written as often. So what is written under a guard carries the condition that nothing was
- * created beside it since ({@link Creations}).
+ * been written as often. So each change, also one without a guard, carries the condition that
+ * nothing was created beside it since ({@link Creations}).
  */
 final class Entries {
     /** ZooKeeper drops the connection of whoever sends more than a megabyte. */
@@ -33,13 +33,11 @@ final class Entries {
     private final Paths paths;
     private final Calls calls;
     private final Folders folders;
-    private final Seen seen;
 
-    Entries(Paths paths, Calls calls, Folders folders, Seen seen) {
+    Entries(Paths paths, Calls calls, Folders folders) {
         this.paths = paths;
         this.calls = calls;
         this.folders = folders;
-        this.seen = seen;
     }
 
     Outcome<Version> write(EntryKind kind, Optional<Value> value, Guard guard, Deadline deadline) {
@@ -70,7 +68,7 @@ final class Entries {
         private final Guard guard;
         private Optional<Stored> expected = Optional.empty();
 
-        /** What a guarded change wants unchanged beside its own znode. */
+        /** What a change wants unchanged beside its own znode. */
         private Optional<Creations> beside = Optional.empty();
 
         /** Whether a request was sent whose outcome is not known. */
@@ -87,25 +85,6 @@ final class Entries {
         }
 
         Outcome<Version> round(Calls.Round round) {
-            Optional<Stored> known = wrote ? Optional.empty() : blindlyChanged();
-            if (known.isPresent()) {
-                expected = known;
-                Optional<Outcome<Version>> done = send(round, known);
-                if (done.isPresent()) {
-                    return done.get();
-                }
-            }
-            return compared(round);
-        }
-
-        /** A write that compares nothing needs no read, as long as some version is known. */
-        private Optional<Stored> blindlyChanged() {
-            return guard instanceof Guard.Any && text.isPresent()
-                    ? seen.of(kind)
-                    : Optional.empty();
-        }
-
-        private Outcome<Version> compared(Calls.Round round) {
             boolean caughtUp = false;
             while (true) {
                 Optional<Stored> now = read(round, caughtUp);
@@ -139,9 +118,7 @@ final class Entries {
             }
             var folder = round.live().stat(paths.base());
             var entry = round.live().get(path);
-            if (guard instanceof Guard.Unchanged) {
-                beside = creations(round.answer(folder));
-            }
+            beside = creations(round.answer(folder));
             Answer<Stored> answer = round.answer(entry);
             return answer.ok() ? Optional.of(answer.value()) : Optional.empty();
         }
@@ -197,9 +174,7 @@ final class Entries {
         }
 
         private Outcome<Version> written(byte[] data, OpResult.SetDataResult result) {
-            Stored put = Stored.of(data, result.getStat());
-            seen.saw(kind, put);
-            return Outcome.applied(put.token());
+            return Outcome.applied(Stored.of(data, result.getStat()).token());
         }
 
         private Optional<OpResult> change(Calls.Round round, Op op) {
@@ -208,11 +183,7 @@ final class Entries {
             ops.add(op);
             Answer<List<OpResult>> answer = round.answer(round.live().multi(ops));
             unknown = false;
-            if (answer.ok()) {
-                return Optional.of(answer.value().get(ops.size() - 1));
-            }
-            lookAgainAfter(answer.code());
-            return Optional.empty();
+            return answer.ok() ? Optional.of(answer.value().get(ops.size() - 1)) : Optional.empty();
         }
 
         private Optional<Outcome<Version>> created(Calls.Round round) {
@@ -230,24 +201,8 @@ final class Entries {
             }
             if (answer.is(Code.NONODE)) {
                 folders.make(round, path);
-                return Optional.empty();
             }
-            lookAgainAfter(answer.code());
             return Optional.empty();
-        }
-
-        /** A lost race is looked at again; anything else no repetition can mend. */
-        private void lookAgainAfter(Code code) {
-            switch (code) {
-                case BADVERSION, NONODE, NODEEXISTS -> {}
-                default ->
-                        throw new DcsException.NotApplied(
-                                "could not "
-                                        + what
-                                        + ": ZooKeeper rejected the request ("
-                                        + ErrorCodes.text(code)
-                                        + ")");
-            }
         }
 
         /**

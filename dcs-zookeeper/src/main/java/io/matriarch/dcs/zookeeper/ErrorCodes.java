@@ -6,6 +6,10 @@ import org.apache.zookeeper.KeeperException.Code;
 final class ErrorCodes {
     private ErrorCodes() {}
 
+    static String rejection(Code code) {
+        return "ZooKeeper rejected the request (" + text(code) + ")";
+    }
+
     /** Rare codes keep ZooKeeper's own name, which its documentation explains. */
     static String text(Code code) {
         if (code == null) {

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.UpdateWait;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
@@ -8,10 +9,8 @@ import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Value;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
@@ -43,10 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderRecord {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderRecord.class);
-
-    /** Something changed since it was read, and may be read again. */
-    private static final Set<Code> LOST_RACE =
-            EnumSet.of(Code.NONODE, Code.NODEEXISTS, Code.BADVERSION);
 
     /** The record as this process created or recognised it. */
     private record Held(Stored record, long epoch) {}
@@ -88,8 +83,12 @@ final class LeaderRecord {
         Claim claim = new Claim();
         Outcome<Lease> outcome = calls.call(what, deadline, () -> claim.wrote, claim::round);
         if (outcome.isApplied()) {
-            write(EntryKind.STATUS, update.status(), deadline);
-            write(EntryKind.FAILSAFE, update.failsafe(), deadline);
+            UpdateWait.await(
+                    CompletableFuture.allOf(
+                            write(claim.used, EntryKind.STATUS, update.status(), deadline),
+                            write(claim.used, EntryKind.FAILSAFE, update.failsafe(), deadline)),
+                    calls.commitTimeoutNanos(),
+                    deadline);
         }
         return outcome;
     }
@@ -98,8 +97,12 @@ final class LeaderRecord {
     private final class Claim {
         private boolean wrote;
 
+        /** The connection of the latest round. */
+        private Live used;
+
         Outcome<Lease> round(Calls.Round round) {
             Live live = round.live();
+            used = live;
             keeper.claimed(live, round.deadline());
             // The validity is counted from what a barrier proves: the later this one, the longer.
             round.passed(live.barrier());
@@ -119,7 +122,7 @@ final class LeaderRecord {
                 if (pair.seen().isEmpty() && pair.write().is(Code.NONODE) && before.isEmpty()) {
                     folders.make(round, path);
                 }
-                if (pair.seen().filter(s -> s.owner() != live.session()).isPresent()) {
+                if (pair.seen().filter(s -> !isMine(live, s)).isPresent()) {
                     outcome = takeover(round);
                     if (outcome.isPresent()) {
                         return outcome.get();
@@ -137,9 +140,7 @@ final class LeaderRecord {
             Answer<Stat> before = round.answer(folder);
             Answer<Stored> old = round.answer(leader);
             Answer<Stored> companion = round.answer(mine);
-            if (!old.ok()
-                    || !old.value().text().equals(name)
-                    || old.value().owner() == live.session()) {
+            if (!old.ok() || namesAnother(old.value()) || isMine(live, old.value())) {
                 return Optional.empty();
             }
             List<Op> ops = deletion(before, old.value());
@@ -157,7 +158,7 @@ final class LeaderRecord {
 
         private Optional<Held> recognised(Live live, Stored seen) {
             return Optional.of(seen)
-                    .filter(s -> s.text().equals(name) && s.owner() == live.session())
+                    .filter(s -> isMine(live, s))
                     .map(s -> asHeld(s, Optional.empty()));
         }
 
@@ -165,7 +166,7 @@ final class LeaderRecord {
         private Optional<Outcome<Lease>> judged(
                 Live live, Pair pair, Optional<Stored> before, Optional<Stored> replaced) {
             Optional<Stored> seen = pair.seen();
-            if (seen.isPresent() && !seen.get().text().equals(name)) {
+            if (seen.isPresent() && namesAnother(seen.get())) {
                 held = Optional.empty();
                 keeper.free();
                 return Optional.of(
@@ -173,7 +174,7 @@ final class LeaderRecord {
                                 Outcome.Refusal.HELD_BY_OTHER,
                                 "the leader key is held by " + seen.get().text()));
             }
-            Optional<Stored> mine = seen.filter(s -> s.owner() == live.session());
+            Optional<Stored> mine = seen.filter(s -> isMine(live, s));
             Optional<Stored> put = pair.write().ok() ? replaced : Optional.empty();
             mine.ifPresent(s -> held = Optional.of(asHeld(s, put)));
             boolean proven =
@@ -192,6 +193,15 @@ final class LeaderRecord {
                             new Lease(
                                     name, held.orElseThrow().epoch(), until, mine.get().token())));
         }
+    }
+
+    private boolean isMine(Live live, Stored key) {
+        return key.text().equals(name) && key.owner() == live.session();
+    }
+
+    /** An empty leader key is a free lease. */
+    private boolean namesAnother(Stored key) {
+        return !key.text().isEmpty() && !key.text().equals(name);
     }
 
     /**
@@ -236,62 +246,60 @@ final class LeaderRecord {
         var read = round.live().get(path);
         Answer<?> written = round.answer(write);
         Answer<Stored> seen = round.answer(read);
-        if (!written.ok() && !LOST_RACE.contains(written.code())) {
-            throw new DcsException.NotApplied(
-                    "could not write the leader key: ZooKeeper rejected the request ("
-                            + ErrorCodes.text(written.code())
-                            + ")");
-        }
         return new Pair(written, seen.ok() ? Optional.of(seen.value()) : Optional.empty());
     }
 
-    /** What rides along with a renewal. Its failure is of no consequence, so it is only told. */
-    private void write(EntryKind kind, Optional<Value> value, Deadline deadline) {
-        if (value.isEmpty() || deadline.passed()) {
-            return;
+    /**
+     * Starts to write one key of a renewal's update, and logs a failure. The write may outlast the
+     * renewal. It cannot overtake a later call, because a connection keeps its requests in order.
+     */
+    private CompletableFuture<?> write(
+            Live live, EntryKind kind, Optional<Value> value, Deadline deadline) {
+        Optional<String> text = storable(kind, value).map(Value::text);
+        if (text.isEmpty() || deadline.passed()) {
+            return CompletableFuture.completedFuture(null);
         }
-        String text = value.get().text();
-        if (!Entries.fits(text)) {
+        return live.get(paths.of(kind))
+                .thenCompose(now -> replace(live, paths.of(kind), now, text.get(), deadline))
+                .whenComplete(
+                        (answer, failure) -> {
+                            if (failure != null) {
+                                logNotUpdated(kind, failure.getCause().getMessage());
+                            } else if (!answer.ok()) {
+                                logNotUpdated(kind, ErrorCodes.rejection(answer.code()));
+                            }
+                        });
+    }
+
+    private CompletableFuture<? extends Answer<?>> replace(
+            Live live, String target, Answer<Stored> now, String text, Deadline deadline) {
+        boolean needed = now.ok() ? !now.value().text().equals(text) : now.is(Code.NONODE);
+        if (!needed) {
+            return CompletableFuture.completedFuture(now);
+        }
+        if (deadline.passed()) {
+            throw new Lost("request timed out");
+        }
+        return now.ok()
+                ? live.set(target, text, now.value().version())
+                : live.create(target, text, folders.acl(), CreateMode.PERSISTENT);
+    }
+
+    private static void logNotUpdated(EntryKind kind, String reason) {
+        LOG.warn(
+                "the leader lease was renewed, but the /{} key was not updated: {}",
+                kind.key(),
+                reason);
+    }
+
+    private static Optional<Value> storable(EntryKind kind, Optional<Value> value) {
+        if (value.isPresent() && !Entries.fits(value.get().text())) {
             LOG.warn(
                     "cannot write the /{} key: the value exceeds ZooKeeper's limit of 1 MB",
                     kind.key());
-            return;
+            return Optional.empty();
         }
-        try {
-            boolean[] sent = {false};
-            calls.call(
-                    "write the /" + kind.key() + " key",
-                    deadline,
-                    () -> sent[0],
-                    round -> blindly(round, paths.of(kind), text, sent));
-        } catch (DcsException e) {
-            LOG.info(
-                    "the leader lease was renewed, but the /{} key was not updated: {}",
-                    kind.key(),
-                    e.getMessage());
-        }
-    }
-
-    private boolean blindly(Calls.Round round, String target, String text, boolean[] sent) {
-        if (sent[0]) {
-            throw new DcsException.OutcomeUnknown("the reply was lost");
-        }
-        Answer<Stored> now = round.answer(round.live().get(target));
-        if (now.ok() && now.value().text().equals(text)) {
-            return true;
-        }
-        sent[0] = true;
-        Answer<?> answer =
-                now.ok()
-                        ? round.answer(round.live().set(target, text, now.value().version()))
-                        : round.answer(
-                                round.live()
-                                        .create(
-                                                target,
-                                                text,
-                                                folders.acl(),
-                                                CreateMode.PERSISTENT));
-        return answer.ok();
+        return value;
     }
 
     /**
@@ -333,7 +341,7 @@ final class LeaderRecord {
     /** Deletes the record if it is mine, and writes the last status in the same step. */
     Outcome<Outcome.Done> release(Optional<Value> lastStatus, Deadline deadline) {
         boolean[] wrote = {false};
-        Optional<Value> fitting = lastStatus.filter(status -> Entries.fits(status.text()));
+        Optional<Value> fitting = storable(EntryKind.STATUS, lastStatus);
         return calls.call(
                 "release the leader lease",
                 deadline,
@@ -367,14 +375,18 @@ final class LeaderRecord {
                 return Outcome.refused(Outcome.Refusal.NOT_MINE, names);
             }
             List<Op> ops = deletion(before, seen.value());
-            last.ifPresent(value -> ops.add(statusOp(round.answer(former), value.text())));
-            wrote[0] = true;
-            Answer<?> answer = round.answer(live.multi(ops));
-            if (answer.ok()) {
-                return free();
-            }
-            if (!LOST_RACE.contains(answer.code())) {
+            try {
+                last.ifPresent(value -> ops.add(statusOp(round.answer(former), value.text())));
+                wrote[0] = true;
+                if (round.answer(live.multi(ops)).ok()) {
+                    return free();
+                }
+            } catch (DcsException.NotApplied e) {
+                if (last.isEmpty()) {
+                    throw e;
+                }
                 // The status is worth less than a free lease.
+                LOG.warn("{}; retrying without /status", e.getMessage());
                 last = Optional.empty();
             }
         }

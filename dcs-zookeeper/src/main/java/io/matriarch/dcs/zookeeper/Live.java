@@ -23,6 +23,7 @@ import org.apache.zookeeper.data.Stat;
  * <p>It also knows since when the session is sure to live: see {@link Arrivals}.
  */
 final class Live {
+    /** A request that ends with one of these codes is repeated. */
     private static final Set<Code> NO_ANSWER =
             EnumSet.of(
                     Code.CONNECTIONLOSS,
@@ -30,6 +31,7 @@ final class Live {
                     Code.SESSIONMOVED,
                     Code.OPERATIONTIMEOUT,
                     Code.REQUESTTIMEOUT,
+                    Code.THROTTLEDOP,
                     Code.SYSTEMERROR);
 
     /** A barrier is refused by the quorum too if this client may not read the root. */

@@ -5,6 +5,7 @@ import io.matriarch.spi.Deadline;
 import io.matriarch.spi.MemberEntry;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 
 /**
@@ -69,16 +70,8 @@ final class MemberRecord {
             if (answer.ok()) {
                 return live.session();
             }
-            switch (answer.code()) {
-                case NONODE -> folders.make(round, path);
-                case BADVERSION, NODEEXISTS -> {}
-                default ->
-                        throw new DcsException.NotApplied(
-                                "could not "
-                                        + WHAT
-                                        + ": ZooKeeper rejected the request ("
-                                        + ErrorCodes.text(answer.code())
-                                        + ")");
+            if (answer.is(Code.NONODE)) {
+                folders.make(round, path);
             }
         }
     }

@@ -31,7 +31,8 @@ final class Purge {
                                 .map(path -> Op.delete(path, -1))
                                 .toList();
                 wrote = true;
-                Answer<List<OpResult>> answer = round.answer(round.live().multi(deletions));
+                Answer<List<OpResult>> answer =
+                        round.answer(round.live().multi(deletions), Code.NOTEMPTY);
                 if (!answer.ok()) {
                     // Somebody was faster with one of them, or has added another.
                     break;

@@ -36,18 +36,11 @@ final class Reader {
 
     private final Calls calls;
     private final Ticker ticker;
-    private final Scope own;
-    private final Seen seen;
     private final Map<Scope, List<String>> members = new ConcurrentHashMap<>();
 
-    /**
-     * @param own the scope whose entries this instance writes
-     */
-    Reader(Calls calls, Ticker ticker, Scope own, Seen seen) {
+    Reader(Calls calls, Ticker ticker) {
         this.calls = calls;
         this.ticker = ticker;
-        this.own = own;
-        this.seen = seen;
     }
 
     Snapshot read(Scope scope, Deadline deadline) {
@@ -73,7 +66,7 @@ final class Reader {
                 continue;
             }
             members.put(scope, names);
-            return snapshot(round, names, answer.value(), sentAt, scope.equals(own));
+            return snapshot(round, names, answer.value(), sentAt);
         }
     }
 
@@ -94,17 +87,11 @@ final class Reader {
     }
 
     private Snapshot snapshot(
-            Calls.Round round,
-            List<String> names,
-            List<OpResult> results,
-            long sentAt,
-            boolean mine) {
+            Calls.Round round, List<String> names, List<OpResult> results, long sentAt) {
         Map<EntryKind, Entry> entries = new EnumMap<>(EntryKind.class);
         for (int i = 0; i < SINGLE.size(); i++) {
             EntryKind kind = SINGLE.get(i);
-            Optional<Stored> stored = stored(round, results.get(1 + i));
-            stored.ifPresent(s -> entries.put(kind, s.entry(kind)));
-            stored.filter(s -> mine).ifPresent(s -> seen.saw(kind, s));
+            stored(round, results.get(1 + i)).ifPresent(s -> entries.put(kind, s.entry(kind)));
         }
         TreeMap<String, Entry> found = new TreeMap<>();
         for (int i = 0; i < names.size(); i++) {

@@ -82,9 +82,8 @@ final class ZooKeeperDcs implements Dcs {
                         servers,
                         section.section());
         Folders folders = new Folders(section.acl());
-        Seen seen = new Seen();
-        this.entries = new Entries(paths, calls, folders, seen);
-        this.reader = new Reader(calls, ticker, scope, seen);
+        this.entries = new Entries(paths, calls, folders);
+        this.reader = new Reader(calls, ticker);
         this.membership = config.member().map(name -> membership(name, paths, folders, ticker));
     }
 

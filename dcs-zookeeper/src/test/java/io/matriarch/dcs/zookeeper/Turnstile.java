@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,7 @@ final class Turnstile implements AutoCloseable {
     private final Set<Passage> passages = ConcurrentHashMap.newKeySet();
     private Optional<Wanted> wanted = Optional.empty();
     private Optional<Passage> held = Optional.empty();
+    private volatile boolean throttling;
 
     private Turnstile(InetSocketAddress server, ServerSocket listener) {
         this.server = server;
@@ -86,6 +88,12 @@ final class Turnstile implements AutoCloseable {
      */
     synchronized void holdReplyTo(int type, String path) {
         wanted = Optional.of(new Wanted(type, path));
+    }
+
+    /** Replaces the reply to the next such read with that of an overloaded server. */
+    synchronized void throttleRead(int type, String path) {
+        throttling = true;
+        holdReplyTo(type, path);
     }
 
     /** Waits until a reply is held. */
@@ -228,6 +236,10 @@ final class Turnstile implements AutoCloseable {
                     int number = ByteBuffer.wrap(reply).getInt();
                     if (watched.filter(one -> one == number).isPresent()) {
                         watched = Optional.empty();
+                        if (throttling) {
+                            pass(to, throttled(reply));
+                            continue;
+                        }
                         hold(this);
                     }
                     pass(to, reply);
@@ -239,6 +251,15 @@ final class Turnstile implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 end();
             }
+        }
+
+        /** The header of a reply has the request's number, a transaction ID and an error code. */
+        private static byte[] throttled(byte[] reply) {
+            int errorAt = Integer.BYTES + Long.BYTES;
+            return ByteBuffer.allocate(errorAt + Integer.BYTES)
+                    .put(reply, 0, errorAt)
+                    .putInt(Code.THROTTLEDOP.intValue())
+                    .array();
         }
 
         private static void pass(DataOutputStream to, byte[] frame) throws IOException {

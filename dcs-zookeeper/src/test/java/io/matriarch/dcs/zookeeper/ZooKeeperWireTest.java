@@ -235,6 +235,27 @@ class ZooKeeperWireTest {
     }
 
     @Test
+    void anEmptyLeaderKeyIsAFreeLease() {
+        operator.put(LEADER, "");
+
+        acquired(a);
+
+        assertThat(operator.get(LEADER)).contains("a");
+        assertThat(operator.stat(LEADER).getEphemeralOwner()).isNotZero();
+    }
+
+    /** Other members may acquire an empty leader key, so it must not count as renewed. */
+    @Test
+    void aRenewalRestoresALeaderKeyThatWasEmptied() {
+        acquired(a);
+        operator.put(LEADER, "");
+
+        renewed(a);
+
+        assertThat(operator.get(LEADER)).contains("a");
+    }
+
+    @Test
     void renewCreatesTheRecordAgain() {
         Lease lease = acquired(a);
         operator.delete(LEADER);
