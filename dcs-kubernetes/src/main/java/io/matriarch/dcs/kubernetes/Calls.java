@@ -6,6 +6,7 @@ import io.matriarch.backend.CommaList;
 import io.matriarch.backend.LateResponse;
 import io.matriarch.backend.Lifetime;
 import io.matriarch.backend.ResponseTimes;
+import io.matriarch.backend.TlsErrors;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
@@ -101,7 +102,9 @@ final class Calls implements AutoCloseable {
         @Override
         protected Optional<Reply> attempt() {
             List<Server> round = servers.order();
+            long credentials = wire.generation();
             int badTls = 0;
+            int unreachable = 0;
             for (int i = 0; i < round.size() && !timeIsUp(); i++) {
                 Server server = round.get(i);
                 try {
@@ -123,16 +126,22 @@ final class Calls implements AutoCloseable {
                     servers.failed(server);
                     remember(e);
                     doubt.raiseIf(request.writes() && !Failure.beforeSending(e));
-                    badTls += Failure.badTls(e) ? 1 : 0;
+                    if (TlsErrors.isRejection(e)) {
+                        badTls++;
+                        wire.reloadIfReplaced();
+                    } else if (Failure.beforeSending(e)) {
+                        unreachable++;
+                    }
                 }
             }
-            if (badTls > 0 && badTls == round.size()) {
+            if (badTls == round.size() && wire.generation() == credentials) {
                 throw new DcsException.Misconfigured(
                         "could not establish a TLS connection to the Kubernetes API at %s: %s; check cacert and the certificates"
                                 .formatted(CommaList.of(round), Failure.text(last)),
                         last);
             }
-            pause(wanted.map(Duration::toNanos).orElse(backoff.next()));
+            long usual = unreachable == round.size() ? backoff.whileAway() : backoff.next();
+            pause(wanted.map(Duration::toNanos).orElse(usual));
             wanted = Optional.empty();
             return Optional.empty();
         }

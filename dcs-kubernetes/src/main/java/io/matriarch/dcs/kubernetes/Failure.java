@@ -5,8 +5,6 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
-import java.security.GeneralSecurityException;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
 /** What a request that got no answer died of. */
@@ -25,24 +23,6 @@ final class Failure {
             }
         }
         return false;
-    }
-
-    /**
-     * Whether one side does not trust the other, or speaks no TLS. A handshake that merely broke
-     * off is a matter of the network.
-     */
-    static boolean badTls(Throwable failure) {
-        boolean tls = false;
-        boolean reason = false;
-        for (Throwable t = failure; t != null; t = t.getCause()) {
-            String text = String.valueOf(t.getMessage());
-            tls |= t instanceof SSLException;
-            reason |=
-                    t instanceof GeneralSecurityException
-                            || text.contains("fatal alert")
-                            || text.contains("Unsupported or unrecognized SSL message");
-        }
-        return tls && reason;
     }
 
     /** The innermost message: the library wraps it several times. */

@@ -174,6 +174,13 @@ final class Wire implements AutoCloseable {
         }
     }
 
+    /** Makes the next request use the files as they are now. */
+    synchronized void reloadIfReplaced() {
+        if (made != null && replaced()) {
+            reload();
+        }
+    }
+
     private boolean replaced() {
         return !made.times().equals(times(access.files(made.config())));
     }
@@ -207,9 +214,7 @@ final class Wire implements AutoCloseable {
         long now = System.nanoTime();
         if (made != null && now - checkedAt >= FILES_CHECKED) {
             checkedAt = now;
-            if (replaced()) {
-                reload();
-            }
+            reloadIfReplaced();
         }
         if (made == null) {
             checkedAt = now;

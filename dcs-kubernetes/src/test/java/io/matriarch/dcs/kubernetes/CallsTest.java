@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -243,6 +244,31 @@ class CallsTest {
         wire.doubt();
         assertThat(wire.generation()).isEqualTo(1);
         assertThat(write().good()).isTrue();
+    }
+
+    /** With pauses that double up to 0.8 s, these attempts would take 13 s. */
+    @Test
+    @Tag("long")
+    void thePauseDoesNotGrowWhileConnectionsAreRefused() {
+        Server refusing = Server.configured(wire.configured());
+        server.stop(0);
+        AtomicLong attempts = new AtomicLong();
+        Servers counting =
+                new Servers(
+                        () -> {
+                            attempts.incrementAndGet();
+                            return refusing;
+                        });
+        Deadline afterAttempts =
+                Deadline.after(
+                        () -> TimeUnit.MINUTES.toNanos(attempts.get()), Duration.ofMinutes(21));
+        long startedAt = System.nanoTime();
+        try (Calls refused = new Calls(wire, counting, Set.of())) {
+            assertThatThrownBy(() -> refused.call(ApiRequest.get("read", PATH), afterAttempts))
+                    .isInstanceOf(DcsException.NotApplied.class);
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - startedAt))
+                .isLessThan(Duration.ofSeconds(12));
     }
 
     @Test

@@ -111,6 +111,19 @@ class KubernetesSecurityTest {
                 "missing.pem");
     }
 
+    @Test
+    void aReplacedCaIsReadAfterATlsFailure() throws IOException {
+        Surroundings around = inPod(tenant.token(), "other");
+        try (Dcs dcs = Opened.open(around, section(Map.of()), Optional.of("a"), hint -> {})) {
+            assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(15)))
+                    .isInstanceOf(DcsException.Misconfigured.class);
+
+            inPod(tenant.token(), "ca");
+
+            assertThat(dcs.read(Opening.SCOPE, Opening.within(15)).entries()).isEmpty();
+        }
+    }
+
     /** The kubelet replaces the token about every hour, and the old one stops to be accepted. */
     @Test
     void aReplacedTokenIsTakenInsideTheDeadline() throws IOException {
