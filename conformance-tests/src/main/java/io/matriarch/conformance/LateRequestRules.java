@@ -3,15 +3,18 @@ package io.matriarch.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.matriarch.conformance.report.NotKept;
+import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Version;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** D2 and O4: whichever request of a call is late or loses its reply, it does no harm. */
+/** D2, O4 and W9: whichever request of a call is late or loses its reply, it does no harm. */
 interface LateRequestRules extends Rules {
     @Test
     @SlowRule
@@ -94,6 +97,67 @@ interface LateRequestRules extends Rules {
                     }
                     return applied.get();
                 });
+    }
+
+    @Test
+    @SlowRule
+    default void W9_anUnconditionalWriteIntoABlackHoleDoesNotReplaceANewerEntry() {
+        Link link = bench().link();
+        Client sender = bench().member("a", link);
+        Client other = bench().member("b");
+        sender.put(EntryKind.CONFIG, "first");
+        sender.read();
+        link.blackHole();
+        Ending write = unconditionalWrite(sender).by(bench().shortly());
+        assertNewEntrySurvives(
+                other,
+                () -> {
+                    link.heal();
+                    RealTime.pass(bench().timing().shortTimeout());
+                });
+        bench().evidence().add("writes without a reply", write.noAnswer() ? 1 : 0, 1);
+    }
+
+    @Test
+    @SlowRule
+    default void W9_aLateUnconditionalWriteDoesNotReplaceANewerEntry() {
+        assertNewEntrySurvives(LateRequestRules::unconditionalWrite);
+    }
+
+    @Test
+    @SlowRule
+    default void W9_aLateUnconditionalDeletionDoesNotRemoveANewerEntry() {
+        assertNewEntrySurvives(sender -> Call.delete(sender, EntryKind.CONFIG, Guard.any()));
+    }
+
+    private static Call unconditionalWrite(Client sender) {
+        return Call.write(sender, EntryKind.CONFIG, "late", Guard.any());
+    }
+
+    private void assertNewEntrySurvives(Function<Client, Call> call) {
+        LateRequest.forEachPosition(
+                bench(),
+                late -> {
+                    late.sender().put(EntryKind.CONFIG, "first");
+                    late.sender().read();
+                    if (!late.holdBack(call.apply(late.sender()))) {
+                        return false;
+                    }
+                    assertNewEntrySurvives(late.other(), late::deliver);
+                    return true;
+                });
+    }
+
+    /** Some DCSs count the writes of an entry from zero when it is created again. */
+    private static void assertNewEntrySurvives(Client other, Runnable deliverLateRequest) {
+        Client.applied(other.delete(EntryKind.CONFIG, Guard.any()));
+        other.put(EntryKind.CONFIG, "newer");
+        deliverLateRequest.run();
+        if (!other.read(EntryKind.CONFIG).map(Entry::text).equals(Optional.of("newer"))) {
+            throw new NotKept(
+                    "the rule is a SHOULD: a request that arrived after its deadline changed a"
+                            + " newer entry");
+        }
     }
 
     private static Call guardedWrite(LateRequest late) {

@@ -3,12 +3,15 @@ package io.matriarch.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.report.NotKept;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
+import io.matriarch.spi.Ticker;
 import io.matriarch.spi.Value;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -80,5 +83,57 @@ interface LeaderUpdateRules extends Rules {
         if (former.read(EntryKind.STATUS).isPresent()) {
             throw new NotKept("the rule is a SHOULD: a former holder's release wrote the status");
         }
+    }
+
+    /**
+     * Slow replies show whether a renewal takes several round trips, and when the last one begins.
+     * The next renewal loses the requests of that round trip. If it is applied nevertheless, those
+     * requests were not needed for the lease.
+     */
+    @Test
+    @SlowRule
+    default void L20_aStalledWriteOfTheUpdateDoesNotHoldBackTheRenewal() {
+        Duration roundTrip = Duration.ofMillis(200);
+        Duration stall = Duration.ofSeconds(1);
+        Link link = bench().link();
+        Client holder = bench().memberWithLongTtl("a", link);
+        holder.take();
+        int heldBack = 0;
+        for (int round = 0; round < 3; round++) {
+            renewWithStatus(holder, 3 * round).untilAnswered(bench());
+            link.delayReplies(roundTrip);
+            Call measured = renewWithStatus(holder, 3 * round + 1);
+            Duration beforeLastRoundTrip =
+                    RealTime.spent(() -> measured.by(bench().soon()).rethrow())
+                            .minus(roundTrip.multipliedBy(3).dividedBy(2));
+            if (beforeLastRoundTrip.isNegative()) {
+                return;
+            }
+            Ending renewal =
+                    renewWithStatus(holder, 3 * round + 2)
+                            .during(
+                                    Deadline.after(
+                                            Ticker.system(), beforeLastRoundTrip.plus(stall)),
+                                    () -> {
+                                        RealTime.pass(beforeLastRoundTrip);
+                                        link.dropRequests();
+                                    });
+            link.heal();
+            if (renewal.applied() && -renewal.lateNanos() < stall.toNanos() / 4) {
+                heldBack++;
+            }
+        }
+        // One late return can be due to a busy machine.
+        if (heldBack > 1) {
+            throw new NotKept(
+                    "the rule is a SHOULD: an applied renewal waited until its deadline for the"
+                            + " write of the status");
+        }
+    }
+
+    private static Call renewWithStatus(Client holder, int position) {
+        LeaderUpdate update =
+                new LeaderUpdate(value("{\"optime\":" + position + "}"), Optional.empty());
+        return new Call("renew", deadline -> holder.dcs().renew(holder.seen(), update, deadline));
     }
 }

@@ -40,20 +40,10 @@ enum CallFault implements Planted {
                             })),
 
     /** Without its guard, when the caller has long gone on. */
-    A_WRITE_THAT_WAS_GIVEN_UP_IS_TRIED_ON(
-            breaking("D2")
-                    .write(
-                            (sound, kind, value, guard, deadline) -> {
-                                boolean pending = !deadline.passed();
-                                try {
-                                    return sound.dcs().write(kind, value, guard, deadline);
-                                } catch (DcsException.NotApplied e) {
-                                    if (pending && guard instanceof Guard.Unchanged) {
-                                        tryOn(sound, kind, value);
-                                    }
-                                    throw e;
-                                }
-                            })),
+    A_WRITE_THAT_WAS_GIVEN_UP_IS_TRIED_ON(breaking("D2").write(retrying(Guard.Unchanged.class))),
+
+    AN_UNCONDITIONAL_WRITE_IS_RETRIED_AFTER_ITS_DEADLINE(
+            breaking("W9").write(retrying(Guard.Any.class))),
 
     A_PASSED_DEADLINE_IS_NOT_LOOKED_AT(
             breaking("D3")
@@ -198,5 +188,20 @@ enum CallFault implements Planted {
             // The link never came back, or the client was closed.
             return Optional.empty();
         }
+    }
+
+    /** Repeats a failed write with this kind of guard in the background. */
+    private static Fault.Write retrying(Class<? extends Guard> kindOfGuard) {
+        return (sound, kind, value, guard, deadline) -> {
+            boolean pending = !deadline.passed();
+            try {
+                return sound.dcs().write(kind, value, guard, deadline);
+            } catch (DcsException.NotApplied e) {
+                if (pending && kindOfGuard.isInstance(guard)) {
+                    tryOn(sound, kind, value);
+                }
+                throw e;
+            }
+        };
     }
 }

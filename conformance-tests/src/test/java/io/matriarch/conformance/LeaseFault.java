@@ -236,7 +236,10 @@ enum LeaseFault implements Planted {
 
     /** Its guard is unknown after a lost reply, as in pull request 95939 of Kubernetes. */
     A_RELEASE_AFTER_A_FAILED_RENEWAL_IS_REFUSED(
-            breaking("L19").client(LeaseFault::forgettingItsGuard));
+            breaking("L19").client(LeaseFault::forgettingItsGuard)),
+
+    A_RENEWAL_WAITS_FOR_THE_STATUS_UNTIL_ITS_DEADLINE(
+            breaking("L20").renew(LeaseFault::renewAndAwaitStatus));
 
     private final Fault fault;
 
@@ -350,6 +353,20 @@ enum LeaseFault implements Planted {
                 return super.release(unknown ? withEpoch(lease, 0) : lease, lastStatus, deadline);
             }
         };
+    }
+
+    private static Outcome<Lease> renewAndAwaitStatus(
+            Wrapped.Sound sound, Snapshot seen, LeaderUpdate update, Deadline deadline) {
+        Outcome<Lease> outcome = sound.dcs().renew(seen, update, deadline);
+        try {
+            if (outcome.isApplied() && update.status().isPresent()) {
+                sound.dcs().write(EntryKind.STATUS, update.status(), Guard.any(), deadline);
+            }
+            return outcome;
+        } catch (DcsException e) {
+            // Rule L7 is kept.
+            return outcome;
+        }
     }
 
     private static Dcs extendingByReads(Wrapped.Sound sound) {

@@ -47,7 +47,7 @@ class NotKeptTest {
                         selectMethod(StayingRecordsKit.class, "M2_aTouchedRecordOutlivesItsTtl"));
         assertThat(failed).isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("**0 rules passed, 0 failed, 1 not kept, as declared, 65 not run.**")
+                .contains("**0 rules passed, 0 failed, 1 not kept, as declared, 67 not run.**")
                 .contains("| M2 | not kept | 1 of 3 | declared: a member key may outlive");
         assertThat(Files.readString(reports.resolve("broken.json")))
                 .contains("\"notKept\": 1,", "{\"rule\": \"M2\", \"verdict\": \"not kept\"");
@@ -85,7 +85,7 @@ class NotKeptTest {
                                         "R4_scopesWithACommonPrefixAreApart")))
                 .isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("**1 rules passed, 1 passed in part, 0 failed, 64 not run.**")
+                .contains("**1 rules passed, 1 passed in part, 0 failed, 66 not run.**")
                 .containsPattern("\\| N4 \\| passed in part \\| 1 of \\d \\| .*FORGET_HISTORY")
                 .contains("| R4 | passed | 2 of 2 |  |");
         assertThat(Files.readString(reports.resolve("broken.json")))
@@ -110,7 +110,7 @@ class NotKeptTest {
                         .toArray(DiscoverySelector[]::new);
         assertThat(run(EntryFault.A_TEXT_IS_TRIMMED, selected)).isEmpty();
         assertThat(Files.readString(reports.resolve("faultless.md")))
-                .contains("**0 rules passed, 0 failed, 66 not run.**")
+                .contains("**0 rules passed, 0 failed, 68 not run.**")
                 .contains("does not offer LINK");
     }
 

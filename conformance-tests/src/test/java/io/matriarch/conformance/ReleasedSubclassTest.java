@@ -20,7 +20,7 @@ class ReleasedSubclassTest {
         assertThat(
                         SuiteRun.of(
                                 sample.load("SqlConformanceTest"),
-                                "(A.|D[2-5]|L[148]|L1[14-9]|M1|N[1-37]|O[457]|R[16]|S[178]|W[78])_(?!histories).*|D1_(aBlocked|report).*"))
+                                "(A.|D[2-5]|L[148]|L1[14-9]|L20|M1|N[1-37]|O[457]|R[16]|S[178]|W[7-9])_(?!histories).*|D1_(aBlocked|report).*"))
                 .hasSizeGreaterThan(15)
                 .allMatch(
                         test ->
