@@ -16,7 +16,8 @@ import java.util.Optional;
 
 /**
  * Reads from the catalogs which locales and files the data needs, and has PostgreSQL test each one.
- * No query reads a row for each table, and a need that many databases share is tested once.
+ * While the host lacks nothing, no query reads a row for each table. A need that many databases
+ * share is tested once.
  */
 final class HostNeeds {
     private static final String INVALID_VALUE = "22023";
@@ -86,6 +87,20 @@ final class HostNeeds {
                 SELECT FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND refobjid = c.oid
                 ORDER BY refobjsubid LIMIT 1) used
             WHERE %s
+            """;
+
+    /**
+     * Objects below this OID, such as the collation "unicode", have no rows in pg_depend. Their
+     * indexes are searched instead, and CASE limits that to a version that differs.
+     */
+    private static final String BUILT_IN_COLLATION_VERSIONS =
+            """
+            SELECT format('collation "%s" in database "%s"', collname, current_database()),
+                   collversion, pg_collation_actual_version(oid)
+            FROM pg_collation c
+            WHERE oid < 12000 AND collversion IS NOT NULL
+              AND CASE WHEN collversion <> pg_collation_actual_version(oid)
+                       THEN EXISTS (SELECT FROM pg_index WHERE c.oid = ANY (indcollation)) END
             """;
 
     /**
@@ -161,6 +176,7 @@ final class HostNeeds {
                 USED_COLLATIONS.formatted(
                         "collversion, pg_collation_actual_version(c.oid)",
                         "collversion IS NOT NULL"));
+        needs.compareVersions(BUILT_IN_COLLATION_VERSIONS);
         return needs.defects;
     }
 

@@ -160,6 +160,28 @@ class HostDefectMonitorTest {
         }
     }
 
+    /** The collation "unicode" is built in since PostgreSQL 16, and has a version only with ICU. */
+    @Test
+    void aBuiltInCollationCountsIfAnIndexUsesIt() throws Exception {
+        String withVersion =
+                "SELECT count(collversion) FROM pg_collation WHERE collname = 'unicode'";
+        if (node.sql(withVersion).equals("0")) {
+            return;
+        }
+        execute("app", "UPDATE pg_collation SET collversion = '1.0' WHERE collname = 'unicode'");
+        try {
+            assertThat(poll(2, true)).as("without an index").isEmpty();
+            execute("app", "CREATE INDEX ON t (a COLLATE \"unicode\")");
+            assertThat(poll(2, true))
+                    .extracting(HostDefect::need)
+                    .containsExactly(
+                            "collation \"unicode\" in database \"app\" needs the collation version 1.0");
+        } finally {
+            execute("app", "ALTER COLLATION \"unicode\" REFRESH VERSION");
+        }
+        assertThat(poll(1, true)).isEmpty();
+    }
+
     @Test
     void valuesFromAlterSystemShowNoText() throws Exception {
         node.sql("ALTER SYSTEM SET work_mem = '64MB'");
