@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.loop;
 
 import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Vacancy;
@@ -67,7 +68,9 @@ public record Decision(
      */
     public boolean waitsForOperator(Situation observed) {
         Situation s = observed.withMemory(memory);
-        if (s.view().isEmpty() || s.settings().pause() || !Vacancy.isOverdue(s)) {
+        if (s.view().isEmpty()
+                || Maintenance.leavesPostgresToOperator(s)
+                || !Vacancy.isOverdue(s)) {
             return false;
         }
         boolean bootstrapping = s.cluster().initialize().equals(Optional.of(""));
