@@ -44,6 +44,7 @@ final class ServerConfiguration {
             boolean failoverSlots,
             Optional<List<String>> slotList,
             boolean holdsArchiver,
+            boolean keepsSegments,
             boolean capturesArchiver,
             long dnsChanges) {}
 
@@ -215,6 +216,7 @@ final class ServerConfiguration {
                 overrides.failoverSlots().isOn(),
                 overrides.failoverSlots().list(),
                 ArchiveHold.isHeld(installation.get()),
+                ArchiveHold.keepsSegments(installation.get()),
                 overrides.archiverOutput().isCapturing(),
                 HostResolver.system().changes());
     }

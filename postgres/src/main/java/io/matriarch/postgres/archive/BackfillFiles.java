@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The files in {@code pg_wal} with which a primary completes the WAL archive.
  *
- * <p>The first checkpoint after a promotion removes or recycles the segments of the former primary.
- * Hard links keep them without delaying the promotion. PostgreSQL overwrites a recycled segment
- * only when its WAL gets there, and begins with the header, so a stale link is recognized.
+ * <p>The first checkpoint after a promotion removes the segments of the former primary. Hard links
+ * keep them without delaying the promotion, and {@code wal_recycle} is off meanwhile. If PostgreSQL
+ * overwrites a segment regardless, it begins with the header, so a stale link is recognized.
  */
 public final class BackfillFiles {
     private static final Logger log = LoggerFactory.getLogger(BackfillFiles.class);
@@ -47,7 +47,7 @@ public final class BackfillFiles {
     }
 
     private Path links() {
-        return wal().resolve(DIRECTORY).resolve("links");
+        return ArchiveHold.links(installation.get());
     }
 
     /** Names the newest segment that neither the archive nor this member has. */
@@ -64,7 +64,6 @@ public final class BackfillFiles {
         for (Path directory :
                 List.of(
                         wal().resolve(DIRECTORY),
-                        links(),
                         outgoing(),
                         outgoing().resolve("archive_status"))) {
             installation.get().files().createDirectory(directory);
@@ -75,6 +74,7 @@ public final class BackfillFiles {
     public void linkSegments() {
         try {
             create();
+            installation.get().files().createDirectory(links());
             for (String name : WalDirectory.fileNames(installation.get().dataPath())) {
                 if (WalDirectory.isSegment(name)
                         && Files.exists(WalDirectory.status(wal().resolve(name), "done"))) {

@@ -45,11 +45,9 @@ public final class ArchiveCommand {
         }
     }
 
-    /** Also keeps PostgreSQL from overwriting the segments that the archive may still lack. */
     static void hold(Map<String, String> parameters) {
         if (isUsed(parameters)) {
             parameters.put(SETTING, ArchiveHold.PREFIX + parameters.get(SETTING));
-            parameters.put("wal_recycle", "off");
         }
     }
 

@@ -130,6 +130,9 @@ public final class ConfigFiles {
         if (ArchiveHold.isHeld(installation.get())) {
             ArchiveCommand.hold(values);
         }
+        if (ArchiveHold.keepsSegments(installation.get())) {
+            values.put("wal_recycle", "off");
+        }
         if (overrides.archiverOutput().isCapturing()) {
             ArchiveCommand.captureOutput(values);
         }

@@ -58,6 +58,7 @@ public final class Promoter {
     private final PromoteRequest request;
     private final Headway headway;
     private final TimelinePlaceholders placeholders;
+    private final Reloader reloader;
     private final TimelineSkipper skipper;
     private final ReplayBlockers blockers;
     private final RestoreCommandWatch restoreCommand;
@@ -91,6 +92,7 @@ public final class Promoter {
         this.request = new PromoteRequest(installation, tracker);
         this.headway = new Headway(installation, tracker, dcs, overrides, reloader);
         this.placeholders = new TimelinePlaceholders(installation);
+        this.reloader = reloader;
         this.skipper = new TimelineSkipper(installation, placeholders, reloader);
         request.withdraw();
         blockers.restoreSettings();
@@ -157,7 +159,7 @@ public final class Promoter {
                 new PausedReplay(installation).beforePromotion();
                 skipper.skipUsed(highestTimeline, archive::givesUp, cancellation);
                 if (ArchiveBackfill.isConfigured(installation.get().config())) {
-                    new BackfillFiles(installation).linkSegments();
+                    keepSegments();
                 }
                 if (cancellation.cancelled()) {
                     return new ActionResult.Cancelled();
@@ -175,6 +177,17 @@ public final class Promoter {
         progress.accept(new ActionProgress.Promoted());
         try (ReplayBlockers.Watch watch = blockers.watch(BlockedReplay.GRACE)) {
             return awaitProduction(postmaster.get(), told, watch, archive, cancellation);
+        }
+    }
+
+    /** The postmaster passes the reload on before the request to promote. */
+    private void keepSegments() {
+        new BackfillFiles(installation).linkSegments();
+        Optional<String> failure = reloader.write().failure().map(ErrorText::of);
+        if (!reloader.signal() || failure.isPresent()) {
+            log.warn(
+                    "could not turn wal_recycle off before the promotion: {}; PostgreSQL may overwrite segments that the archive lacks",
+                    failure.orElse("could not signal PostgreSQL to reload"));
         }
     }
 

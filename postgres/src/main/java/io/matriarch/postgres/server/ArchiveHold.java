@@ -27,6 +27,16 @@ public final class ArchiveHold {
         return installation.dataPath().resolve(FILE);
     }
 
+    /** The directory with hard links to the segments of the former primary. */
+    public static Path links(Installation installation) {
+        return installation.dataPath().resolve("pg_wal/" + DIRECTORY + "/links");
+    }
+
+    /** While the links exist, PostgreSQL must not recycle a segment, which would overwrite it. */
+    public static boolean keepsSegments(Installation installation) {
+        return Files.exists(links(installation));
+    }
+
     public static boolean isHeld(Installation installation) {
         return Files.exists(file(installation));
     }

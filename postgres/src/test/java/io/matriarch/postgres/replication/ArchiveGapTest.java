@@ -92,13 +92,32 @@ class ArchiveGapTest {
     }
 
     @Test
-    void anOverwrittenSegmentIsNotArchived() throws Exception {
+    void writesAfterThePromotionOverwriteNoSegment() throws Exception {
+        promoteAndWrite();
+        awaitNoGap();
+        assertThat(segments).allSatisfy(name -> assertThat(archived(name)).exists());
+        eventually()
+                .until(
+                        () -> {
+                            cycle(next);
+                            return next.sql("SHOW wal_recycle").equals("on");
+                        });
+    }
+
+    /** The check of the archive has not begun yet. */
+    private void promoteAndWrite() throws Exception {
         keepNoWal();
         next.mustRun(new PostgresAction.Promote(1));
         next.sql("CHECKPOINT");
         for (int i = 0; i < 12; i++) {
-            commit(next, "overwrites a recycled segment");
+            commit(next, "would overwrite a recycled segment");
         }
+    }
+
+    @Test
+    void anOverwrittenSegmentIsNotArchived() throws Exception {
+        next.sql("ALTER SYSTEM SET wal_recycle = on");
+        promoteAndWrite();
         ArchiveGap gap = awaitGap(ArchiveGap.Cause.LOST);
         assertThat(segments).allSatisfy(name -> assertThat(archived(name)).doesNotExist());
 
