@@ -203,14 +203,15 @@ backup_create_stanza() {
     tool --no-online stanza-create
 }
 
-# The check's own segment comes after any backlog, so it is repeated while the archive grows.
+# The check's own segment comes after any backlog, so it is repeated while the archive grows. A first timeout (error 082) is
+# repeated too, because a lost primary keeps its lock on the repository host for a minute.
 backup_check_archiving() {
     exec 9<&-
     limit=180
-    for _ in $(seq 10); do
+    for attempt in $(seq 10); do
         before=$(archive_end)
         ! tool check 2>"$work/check" || return 0
-        [ "$(archive_end)" != "$before" ] || break
+        [ "$(archive_end)" != "$before" ] || { [ "$attempt" = 1 ] && grep -qF '[082]' "$work/check"; } || break
     done
     # A warning, such as of a member that is down, is not the cause.
     grep -q ERROR "$work/check" || fail "pgbackrest check has not finished within $limit s"
