@@ -253,6 +253,10 @@ class BusyBackupsTest {
         String target = hosts.sql(hosts.primary(), "select pg_create_restore_point('after')");
         hosts.admin(APPLY);
         hosts.admin("systemctl stop matriarch-demo-backup.timer");
+        String primary = hosts.primary();
+        until(
+                () -> hosts.on(primary, "ls " + DATA + "pg_wal"),
+                files -> files.contains("matriarch_archive_checked_"));
         awaitExplain(HEALTHY);
         return target;
     }

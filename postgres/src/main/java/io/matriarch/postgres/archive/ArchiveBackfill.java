@@ -38,6 +38,9 @@ public final class ArchiveBackfill {
     private static final Duration FIRST_RETRY = Duration.ofMillis(500);
     private static final Duration LAST_RETRY = Duration.ofSeconds(30);
 
+    /** The wait for PostgreSQL's own archiver sends no request to the archive. */
+    private static final Duration ARCHIVER_POLL = Duration.ofSeconds(2);
+
     /** An archive can take some time to return a file that it has accepted. */
     private static final Duration UNREADABLE_AFTER = Duration.ofMinutes(2);
 
@@ -57,6 +60,7 @@ public final class ArchiveBackfill {
     private volatile Optional<ArchiveGap> gap = Optional.empty();
     private Optional<SegmentBackfill.Lost> lost = Optional.empty();
     private int timeline;
+    private boolean awaitsArchiver;
     private long workedAt = System.nanoTime();
     private String lastError = "";
 
@@ -85,7 +89,9 @@ public final class ArchiveBackfill {
 
     void run() {
         Duration delay = FIRST_RETRY;
-        while (!cancellation.cancelled() && !attempt() && cancellation.pause(delay)) {
+        while (!cancellation.cancelled()
+                && !attempt()
+                && cancellation.pause(awaitsArchiver ? ARCHIVER_POLL : delay)) {
             delay = delay.compareTo(LAST_RETRY) < 0 ? delay.multipliedBy(2) : delay;
         }
         gap = Optional.empty();
@@ -93,6 +99,7 @@ public final class ArchiveBackfill {
 
     /** Returns true if nothing is left to do. */
     private boolean attempt() {
+        awaitsArchiver = false;
         try {
             if (lifecycle.role() == Role.PROMOTED) {
                 // The links of a promotion that has just begun must stay.
@@ -166,6 +173,7 @@ public final class ArchiveBackfill {
         dequeueInheritedFiles(archive);
         if (archive.isQueued(HistoryFile.name(timeline))) {
             // If this lasts, the failing archiver is reported.
+            awaitsArchiver = true;
             return false;
         }
         files.create();

@@ -25,6 +25,8 @@ import java.util.function.Supplier;
  */
 final class BackfillArchive {
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
+    private static final Duration LOCK_PAUSE = Duration.ofMillis(250);
+    private static final int LOCK_ATTEMPTS = 40;
 
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
@@ -129,8 +131,13 @@ final class BackfillArchive {
                         "archive_command is not set, and the daemon cannot use an archive_library");
             }
             installation.get().files().write(ready, "");
-            Commands.Result result =
-                    archive.push(archiveCommand, copy, COMMAND_LIMIT, cancellation);
+            Commands.Result result;
+            int attempts = 0;
+            do {
+                result = archive.push(archiveCommand, copy, COMMAND_LIMIT, cancellation);
+            } while (isLockedOut(result)
+                    && ++attempts < LOCK_ATTEMPTS
+                    && cancellation.pause(LOCK_PAUSE));
             if (!result.ok()) {
                 throw new NotArchivedException(name, describe(result));
             }
@@ -138,6 +145,11 @@ final class BackfillArchive {
             Files.deleteIfExists(ready);
             Files.deleteIfExists(copy);
         }
+    }
+
+    /** pgBackRest's repository host admits one archiver at a time, and PostgreSQL has its own. */
+    private static boolean isLockedOut(Commands.Result result) {
+        return !result.ok() && result.output().contains("unable to acquire lock");
     }
 
     private static String describe(Commands.Result result) {
