@@ -171,6 +171,7 @@ public final class BackupBenchmark implements Callable<Integer> {
         String tool = "pgbackrest --config=$PWD/%s --stanza=demo --process-max=" + count;
         String member = tool.formatted(RemoteRepository.MEMBER);
         // As PostgreSQL's archiver does it: one file at a time, each with its status file.
+        // The server's own archiver can hold the lock of the repository host for a moment.
         double archiving =
                 seconds(
                         programs,
@@ -178,7 +179,7 @@ public final class BackupBenchmark implements Callable<Integer> {
                 rm -rf spool
                 for file in $(ls backlog/ | grep ^0); do touch backlog/archive_status/$file.ready; done
                 for file in $(ls backlog/ | grep ^0); do
-                    %s %s archive-push $PWD/data/pgsql_tmp/$file
+                    timeout 60 sh -c "until %s %s archive-push $PWD/data/pgsql_tmp/$file; do sleep 0.05; done"
                     rm backlog/archive_status/$file.ready
                 done
                 """
