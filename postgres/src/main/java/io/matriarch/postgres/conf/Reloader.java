@@ -132,6 +132,21 @@ public final class Reloader {
                 lifecycle.role(), standby ? Recovery.standbyOf(upstream()) : Recovery.NONE);
     }
 
+    /**
+     * Puts a setting in effect for a promotion that is requested next. This need not wait, because
+     * the postmaster passes a reload on before that request.
+     *
+     * @throws IOException if a file or the signal failed; the rest is done nevertheless
+     */
+    public void writeBeforePromotion() throws IOException {
+        ConfigFiles.Written written = write();
+        boolean signalled = signal();
+        written.check();
+        if (!signalled) {
+            throw new IOException("could not signal PostgreSQL to reload");
+        }
+    }
+
     /** The upstream that postgresql.conf names. */
     public Optional<Upstream> upstream() {
         Optional<Upstream> streamed =

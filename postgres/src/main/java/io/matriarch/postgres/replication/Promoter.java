@@ -180,14 +180,14 @@ public final class Promoter {
         }
     }
 
-    /** The postmaster passes the reload on before the request to promote. */
     private void keepSegments() {
         new BackfillFiles(installation).linkSegments();
-        Optional<String> failure = reloader.write().failure().map(ErrorText::of);
-        if (!reloader.signal() || failure.isPresent()) {
+        try {
+            reloader.writeBeforePromotion();
+        } catch (IOException e) {
             log.warn(
                     "could not turn wal_recycle off before the promotion: {}; PostgreSQL may overwrite segments that the archive lacks",
-                    failure.orElse("could not signal PostgreSQL to reload"));
+                    ErrorText.of(e));
         }
     }
 

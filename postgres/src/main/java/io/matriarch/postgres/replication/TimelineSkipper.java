@@ -67,11 +67,7 @@ final class TimelineSkipper {
     private void holdArchiver() {
         try {
             new BackfillFiles(installation).holdArchiver();
-            reloader.write().check();
-            // The postmaster reloads before it starts the archiver.
-            if (!reloader.signal()) {
-                throw new IOException("could not signal PostgreSQL to reload");
-            }
+            reloader.writeBeforePromotion();
         } catch (IOException e) {
             log.warn(
                     "could not delay archiving until the archive has been checked: {}; a timeline with the same number would be overwritten",

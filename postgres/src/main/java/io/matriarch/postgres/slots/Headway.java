@@ -10,6 +10,7 @@ import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -61,16 +62,14 @@ public final class Headway {
             return;
         }
         overrides.holdWrites(true);
-        reloader.write()
-                .failure()
-                .ifPresent(
-                        e ->
-                                log.warn(
-                                        "could not write all configuration files before the promotion: {}; a logical replication consumer"
-                                                + " that is ahead of this member may miss the first changes",
-                                        ErrorText.of(e)));
-        // Nobody waits: the postmaster passes this on before the request to promote.
-        reloader.signal();
+        try {
+            reloader.writeBeforePromotion();
+        } catch (IOException e) {
+            log.warn(
+                    "could not keep the server read-only during the promotion: {}; a logical replication consumer"
+                            + " that is ahead of this member may miss the first changes",
+                    ErrorText.of(e));
+        }
     }
 
     /** After the promotion. Returns when clients may write, or when it is cancelled. */
