@@ -250,6 +250,7 @@ final class PostgresWiring {
                         files,
                         stopper,
                         unarchived,
+                        archive,
                         diverged,
                         settings);
 

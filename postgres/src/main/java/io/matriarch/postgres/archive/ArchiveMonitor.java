@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -39,7 +40,8 @@ public final class ArchiveMonitor {
     private final WalArchive archive;
     private final HistoryRestorer restorer;
     private final BackfillRunner backfill;
-    private final Cancellation closed = new Cancellation();
+    private volatile Cancellation running = new Cancellation();
+    private volatile boolean closed;
 
     /** Only its runs use the fields below. */
     private final BackgroundCheck<Void> timelines;
@@ -80,13 +82,30 @@ public final class ArchiveMonitor {
 
     /** Ends the commands that are still running. */
     public void close() {
-        closed.cancel();
+        closed = true;
+        running.cancel();
         backfill.cancel();
     }
 
+    /**
+     * Ends the commands of a server that has stopped, and waits until their temporary files are
+     * gone. The next command runs after the next start of PostgreSQL.
+     */
+    public void suspend(Cancellation cancellation) {
+        running.cancel();
+        CompletableFuture<?> ended =
+                CompletableFuture.allOf(timelines.current(), backfill.cancel());
+        boolean waits = true;
+        while (waits && !ended.isDone()) {
+            waits = cancellation.tick();
+        }
+    }
+
     private Void run(String command) throws IOException {
-        if (lifecycle.role() == Role.REPLICA && tracker.lastSeen().isPresent()) {
-            restorer.restore(closed).forEach(this::report);
+        // Set before the conditions are read, so that no cancellation is missed.
+        running = new Cancellation();
+        if (!closed && lifecycle.role() == Role.REPLICA && tracker.lastSeen().isPresent()) {
+            restorer.restore(running).forEach(this::report);
             probeNextTimeline(command);
         }
         return null;
@@ -107,7 +126,7 @@ public final class ArchiveMonitor {
                         .filter(this::hasPrimaryOn);
         if (current.isPresent()) {
             int next = current.get() + 1;
-            if (archive.history(command, next, closed).isPresent()
+            if (archive.history(command, next, running).isPresent()
                     && hasPrimaryOn(current.get())
                     && !Files.exists(HistoryFile.of(installation.get().dataPath(), next))) {
                 report(next);

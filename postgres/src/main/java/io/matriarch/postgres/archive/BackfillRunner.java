@@ -80,7 +80,9 @@ final class BackfillRunner {
         return backfill.flatMap(ArchiveBackfill::gap);
     }
 
-    synchronized void cancel() {
+    /** The result completes when the backfill has ended. */
+    synchronized CompletableFuture<?> cancel() {
         backfill.ifPresent(ArchiveBackfill::cancel);
+        return finished;
     }
 }

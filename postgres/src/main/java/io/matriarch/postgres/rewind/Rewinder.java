@@ -6,6 +6,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.archive.ArchiveMonitor;
 import io.matriarch.postgres.archive.UnarchivedWal;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
@@ -58,6 +59,7 @@ public final class Rewinder {
     private final ConfigFiles files;
     private final Stopper stopper;
     private final UnarchivedWal unarchived;
+    private final ArchiveMonitor archive;
     private final DivergedWal diverged;
     private final HalfRewound halfRewound;
     private final PrivateTimeline privateTimeline;
@@ -70,6 +72,7 @@ public final class Rewinder {
             ConfigFiles files,
             Stopper stopper,
             UnarchivedWal unarchived,
+            ArchiveMonitor archive,
             DivergedWal diverged,
             StoppedSettings settings) {
         this.installation = installation;
@@ -78,6 +81,7 @@ public final class Rewinder {
         this.files = files;
         this.stopper = stopper;
         this.unarchived = unarchived;
+        this.archive = archive;
         this.diverged = diverged;
         this.halfRewound = new HalfRewound(installation);
         this.privateTimeline = new PrivateTimeline(installation, tracker, files, halfRewound);
@@ -104,6 +108,8 @@ public final class Rewinder {
         if (halfRewound.underWay()) {
             return new ActionResult.NotYet("an earlier pg_rewind is still running on this member");
         }
+        // pg_rewind fails if a file disappears that it has listed.
+        archive.suspend(cancellation);
         unarchived.suspend(cancellation);
         if (!halfRewound.present()) {
             unarchived.saveBeforeRewind(cancellation);

@@ -14,6 +14,7 @@ import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.archive.ArchiveMonitor;
+import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,6 +93,35 @@ class ForeignTimelineTest {
                     .asString()
                     .startsWith("WARN ignoring timeline 2 in the WAL archive");
         }
+    }
+
+    /** pg_rewind fails if a file that it has listed disappears, such as the copy of that check. */
+    @Test
+    void aRewindEndsTheCheckForOtherTimelinesFirst() throws Exception {
+        Node standby = standby("standby");
+        standby.recoveryConf =
+                Map.of(
+                        "restore_command",
+                        "case %p in *monitor*) echo $$ > %p; mv %p ../check; sleep 60;; esac; "
+                                + RESTORE);
+        standby.reopen();
+        Path check = standby.home.resolve("check");
+        eventually()
+                .until(
+                        () -> {
+                            cluster.apply(standby, Map.of());
+                            return Files.exists(check);
+                        });
+        ServerProcess command =
+                ServerProcess.of(Long.parseLong(Files.readString(check).strip())).orElseThrow();
+        Node next = standby("next");
+        next.mustRun(new PostgresAction.Promote(0));
+        next.sql("CHECKPOINT");
+        commit("abandoned", standby);
+
+        standby.mustRun(new PostgresAction.Rewind(next.member(Role.PRIMARY)));
+
+        assertThat(command.alive()).isFalse();
     }
 
     @Test
