@@ -69,8 +69,8 @@ public final class DivergedWal {
             return;
         }
         try {
-            Divergence.Position position =
-                    new Divergence(installation, tracker)
+            LocalPositions.Position position =
+                    new LocalPositions(installation, tracker)
                             .stopped()
                             .orElseThrow(() -> new IOException("could not read pg_control"));
             WalDirectory.Timeline local = newestTimeline(position);
@@ -98,7 +98,8 @@ public final class DivergedWal {
     }
 
     /** A standby can have WAL of a later timeline than pg_control shows. */
-    private WalDirectory.Timeline newestTimeline(Divergence.Position position) throws IOException {
+    private WalDirectory.Timeline newestTimeline(LocalPositions.Position position)
+            throws IOException {
         try {
             WalDirectory wal = WalDirectory.read(installation.get().dataPath());
             for (WalDirectory.Timeline later : wal.descendants(position.timeline())) {

@@ -7,26 +7,20 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
-import io.matriarch.postgres.server.BackupLabel;
+import io.matriarch.postgres.rewind.LocalPositions.Position;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
-import io.matriarch.postgres.sql.Addresses;
-import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -40,28 +34,19 @@ public final class Divergence {
     private static final Set<ControlFile.State> CLEAN =
             Set.of(ControlFile.State.SHUT_DOWN, ControlFile.State.SHUT_DOWN_IN_RECOVERY);
 
-    /** pgBackRest 2.51 and later write this to the pg_control of a restored backup. */
-    private static final Lsn INVALID_CHECKPOINT = new Lsn(0xDEAD);
-
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
     private final ShutdownCheckpoint checkpoint;
     private final CrashedWal crashedWal;
+    private final LocalPositions positions;
 
     public Divergence(Supplier<Installation> installation, PostmasterTracker tracker) {
         this.installation = installation;
         this.tracker = tracker;
         this.checkpoint = new ShutdownCheckpoint(installation);
         this.crashedWal = new CrashedWal(installation);
+        this.positions = new LocalPositions(installation, tracker);
     }
-
-    /**
-     * A position that the local WAL has reached.
-     *
-     * @param recovery more WAL may follow, as on a standby or after a crash; otherwise the position
-     *     is the start of the shutdown checkpoint
-     */
-    record Position(int timeline, Lsn lsn, boolean recovery) {}
 
     /**
      * With {@code crash_handover}, this also makes recovery skip a torn record at the leader's
@@ -78,8 +63,8 @@ public final class Divergence {
         if (new HalfRewound(installation).present()) {
             return new ActionResult.Divergence(true); // whatever its control file says by now
         }
-        Optional<Position> running = running();
-        Optional<Position> local = running.or(this::stopped);
+        Optional<Position> running = positions.running();
+        Optional<Position> local = running.or(positions::stopped);
         if (local.isEmpty()) {
             return new ActionResult.NotYet("could not determine the end of the local WAL");
         }
@@ -169,7 +154,8 @@ public final class Divergence {
      * @see PrivateTimeline
      */
     boolean needsPrivateTimeline(LeaderProbe.Timelines there) throws IOException {
-        Position local = stopped().orElseThrow(() -> new IOException("could not read pg_control"));
+        Position local =
+                positions.stopped().orElseThrow(() -> new IOException("could not read pg_control"));
         if (!leftHistory(local, there)) {
             return hasForeignHistoryFile(local, there)
                     || hasWalPastFork(local, there)
@@ -337,92 +323,5 @@ public final class Divergence {
             }
         }
         return true;
-    }
-
-    private Optional<Position> running() {
-        if (tracker.postmaster().isEmpty()) {
-            return Optional.empty();
-        }
-        var config = installation.get().config();
-        try (Connection sql = Sql.monitor(installation.get().login());
-                Connection replication = Sql.replication(Addresses.localReplication(config))) {
-            Optional<String> replayed =
-                    one(sql, "SELECT pg_catalog.pg_last_wal_replay_lsn()::text", 1);
-            Optional<String> timeline = one(replication, "IDENTIFY_SYSTEM", 2);
-            return replayed.isPresent() && timeline.isPresent()
-                    ? Optional.of(
-                            new Position(
-                                    Integer.parseInt(timeline.get()),
-                                    Lsn.parse(replayed.get()),
-                                    true))
-                    : Optional.empty();
-        } catch (SQLException e) {
-            log.info("could not query the WAL position of the local server: {}", e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    private static Optional<String> one(Connection connection, String sql, int column)
-            throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            return row.next() ? Optional.ofNullable(row.getString(column)) : Optional.empty();
-        }
-    }
-
-    /** By pg_control; for a crashed primary or a base backup, the last checkpoint. */
-    Optional<Position> stopped() {
-        return inControlFile()
-                .map(it -> it.lsn().equals(INVALID_CHECKPOINT) ? inBackupLabel(it) : it);
-    }
-
-    private Position inBackupLabel(Position fallback) {
-        try {
-            return BackupLabel.read(installation.get().dataPath())
-                    .map(label -> new Position(label.timeline(), label.start(), true))
-                    .orElse(fallback);
-        } catch (IOException e) {
-            log.warn("could not read backup_label: {}", ErrorText.of(e));
-            return fallback;
-        }
-    }
-
-    private Optional<Position> inControlFile() {
-        Map<String, String> control = installation.get().control();
-        Optional<Position> known = position(control);
-        return known.isPresent() || tracker.postmaster().isPresent()
-                ? known
-                : CrashedWal.start(control)
-                        .map(start -> new Position(start.timeline(), start.checkpoint(), true));
-    }
-
-    /** By pg_controldata; only a clean end, or one in recovery, says where the WAL ends. */
-    static Optional<Position> position(Map<String, String> control) {
-        try {
-            String state = control.getOrDefault("Database cluster state", "");
-            boolean recovery =
-                    state.equals("shut down in recovery") || state.equals("in archive recovery");
-            if (recovery) {
-                Lsn end = Lsn.parse(control.getOrDefault("Minimum recovery ending location", ""));
-                int timeline =
-                        Integer.parseInt(
-                                control.getOrDefault("Min recovery ending loc's timeline", "0"));
-                if (!end.isZero() && timeline > 0) {
-                    return Optional.of(new Position(timeline, end, true));
-                }
-            }
-            return recovery || state.equals("shut down")
-                    ? Optional.of(
-                            new Position(
-                                    Integer.parseInt(
-                                            control.getOrDefault(
-                                                    "Latest checkpoint's TimeLineID", "")),
-                                    Lsn.parse(
-                                            control.getOrDefault("Latest checkpoint location", "")),
-                                    recovery))
-                    : Optional.empty();
-        } catch (IllegalArgumentException e) {
-            return Optional.empty(); // damaged pg_control: nothing is known
-        }
     }
 }

@@ -122,9 +122,9 @@ final class PrivateTimeline {
      */
     private void reserveNumbersUpTo(int last) throws IOException {
         int current =
-                new Divergence(installation, tracker)
+                new LocalPositions(installation, tracker)
                         .stopped()
-                        .map(Divergence.Position::timeline)
+                        .map(LocalPositions.Position::timeline)
                         .orElseThrow(() -> new IOException("could not read pg_control"));
         for (int timeline = current + 1; timeline <= last; timeline++) {
             Path file = HistoryFile.of(installation.get().dataPath(), timeline);

@@ -191,7 +191,11 @@ public final class Rewinder {
             return Optional.empty(); // An earlier pg_rewind may have changed files.
         }
         Divergence divergence = new Divergence(installation, tracker);
-        int local = divergence.stopped().map(Divergence.Position::timeline).orElse(0);
+        int local =
+                new LocalPositions(installation, tracker)
+                        .stopped()
+                        .map(LocalPositions.Position::timeline)
+                        .orElse(0);
         LeaderProbe.Timelines there =
                 new LeaderProbe(installation.get().config(), leader).timelines(local);
         if (!halfRewound.present()) {

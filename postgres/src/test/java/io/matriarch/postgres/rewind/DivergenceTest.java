@@ -18,7 +18,7 @@ class DivergenceTest {
 
     private static boolean needed(int timeline, String lsn, boolean recovery, String end) {
         return Divergence.rewindNeeded(
-                new Divergence.Position(timeline, Lsn.parse(lsn), recovery),
+                new LocalPositions.Position(timeline, Lsn.parse(lsn), recovery),
                 4,
                 HISTORY,
                 () -> Optional.ofNullable(end).map(Lsn::parse));
@@ -64,12 +64,12 @@ class DivergenceTest {
         control.put("Latest checkpoint's TimeLineID", "2");
         control.put("Minimum recovery ending location", "0/4000000");
         control.put("Min recovery ending loc's timeline", "3");
-        assertThat(Divergence.position(control))
-                .contains(new Divergence.Position(3, Lsn.parse("0/4000000"), true));
+        assertThat(LocalPositions.position(control))
+                .contains(new LocalPositions.Position(3, Lsn.parse("0/4000000"), true));
         control.put("Minimum recovery ending location", "0/0");
-        assertThat(Divergence.position(control))
-                .contains(new Divergence.Position(2, Lsn.parse("0/3000028"), true));
+        assertThat(LocalPositions.position(control))
+                .contains(new LocalPositions.Position(2, Lsn.parse("0/3000028"), true));
         control.put("Database cluster state", "in production");
-        assertThat(Divergence.position(control)).isEmpty();
+        assertThat(LocalPositions.position(control)).isEmpty();
     }
 }
