@@ -48,7 +48,7 @@ final class DependencyWaits {
      * @param command the child process that it waits for; a new one is a new wait
      * @param written how much it has written; a process that gets its lines out is not blocked
      */
-    private record Wait(long pid, Dependency dependency, Optional<Long> command, String written) {}
+    private record Wait(long pid, Dependency dependency, Optional<Long> command, long written) {}
 
     private Map<Wait, Long> since = Map.of();
     private Optional<ServerProcess> server = Optional.empty();
@@ -101,7 +101,13 @@ final class DependencyWaits {
     private static Optional<Wait> waitOfRelay(long pid) {
         return read(pid, "wchan")
                 .filter(function -> !OWN_WAIT.matcher(function.strip()).matches())
-                .map(any -> new Wait(pid, Dependency.RELAYED_LOG, Optional.empty(), written(pid)));
+                .map(
+                        any ->
+                                new Wait(
+                                        pid,
+                                        Dependency.RELAYED_LOG,
+                                        Optional.empty(),
+                                        ProcFs.bytesWritten(pid)));
     }
 
     private static Optional<Wait> waitOf(long pid, boolean postmaster) {
@@ -117,7 +123,7 @@ final class DependencyWaits {
                 .filter(
                         dependency ->
                                 dependency != Dependency.RECOVERY_END || hasEndedRecovery(pid))
-                .map(dependency -> new Wait(pid, dependency, command, written(pid)));
+                .map(dependency -> new Wait(pid, dependency, command, ProcFs.bytesWritten(pid)));
     }
 
     /** Until PostgreSQL removes the signal file, the startup process runs restore_command. */
@@ -131,20 +137,8 @@ final class DependencyWaits {
         return program.isPresent() && !program.equals(ProcFs.executable(parent));
     }
 
-    private static String written(long pid) {
-        return read(pid, "io").stream()
-                .flatMap(String::lines)
-                .filter(line -> line.startsWith("wchar:"))
-                .findFirst()
-                .orElse("");
-    }
-
     private static Optional<String> read(long pid, String file) {
-        try {
-            return ProcFs.text(ProcFs.of(pid, file));
-        } catch (ProcFs.Unreadable e) {
-            return Optional.empty(); // Hardened kernels hide these files.
-        }
+        return ProcFs.optionalText(ProcFs.of(pid, file));
     }
 
     /**

@@ -8,7 +8,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,7 +23,6 @@ record PostmasterChild(ServerProcess process, String title) {
             Pattern.compile("tfd: +\\d+ events: +(\\p{XDigit}+)");
 
     private static final int EPOLLOUT = 4;
-    private static final Pattern BYTES_READ = Pattern.compile("rchar: (\\d+)");
 
     /** Reads from a latch also count as I/O, but add up to much less than this. */
     private static final long READ_STEP = 64 * 1024;
@@ -87,7 +85,7 @@ record PostmasterChild(ServerProcess process, String title) {
     boolean isBlockedOnWrite() {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(ProcFs.of(pid(), "fdinfo"))) {
             for (Path file : files) {
-                Matcher entry = EPOLL_ENTRY.matcher(optionalText(file).orElse(""));
+                Matcher entry = EPOLL_ENTRY.matcher(ProcFs.optionalText(file).orElse(""));
                 while (entry.find()) {
                     if ((Long.parseLong(entry.group(1), 16) & EPOLLOUT) != 0) {
                         return true;
@@ -108,15 +106,6 @@ record PostmasterChild(ServerProcess process, String title) {
         if (kind() == Kind.ARCHIVER) {
             return title + ProcFs.children(pid());
         }
-        Matcher read = BYTES_READ.matcher(optionalText(ProcFs.of(pid(), "io")).orElse(""));
-        return title + (read.find() ? Long.parseLong(read.group(1)) / READ_STEP : 0);
-    }
-
-    private static Optional<String> optionalText(Path file) {
-        try {
-            return ProcFs.text(file);
-        } catch (ProcFs.Unreadable e) {
-            return Optional.empty(); // Hardened kernels hide these files.
-        }
+        return title + ProcFs.bytesRead(pid()) / READ_STEP;
     }
 }

@@ -33,7 +33,7 @@ public final class ProcFs {
     private static final Pattern ATTACHED_SEGMENT =
             Pattern.compile(" *+(?:\\S++ ++){4}(\\d++) ++\\d++ ++[1-9]");
 
-    private static final Pattern IO_BYTES = Pattern.compile("(?m)^[rw]char: (\\d+)");
+    private static final Pattern IO_BYTES = Pattern.compile("(?m)^([rw])char: (\\d+)");
 
     private ProcFs() {}
 
@@ -167,10 +167,7 @@ public final class ProcFs {
         long bytes = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
             for (Path thread : threads) {
-                Matcher counter = IO_BYTES.matcher(Files.readString(thread.resolve("io")));
-                while (counter.find()) {
-                    bytes += Long.parseLong(counter.group(1));
-                }
+                bytes += sum(Files.readString(thread.resolve("io")), "rw");
             }
         } catch (IOException | DirectoryIteratorException e) {
             // The files of a process that is exiting belong to root.
@@ -179,6 +176,24 @@ public final class ProcFs {
             }
         }
         return bytes;
+    }
+
+    /** The bytes that a process has read; 0 if it is gone, or if the kernel hides its counters. */
+    public static long bytesRead(long pid) {
+        return sum(optionalText(of(pid, "io")).orElse(""), "r");
+    }
+
+    /** Like {@link #bytesRead}, for writes. */
+    public static long bytesWritten(long pid) {
+        return sum(optionalText(of(pid, "io")).orElse(""), "w");
+    }
+
+    private static long sum(String counters, String directions) {
+        return IO_BYTES.matcher(counters)
+                .results()
+                .filter(counter -> directions.contains(counter.group(1)))
+                .mapToLong(counter -> Long.parseLong(counter.group(2)))
+                .sum();
     }
 
     /** Also a zombie, and also one that cannot be looked at. */
@@ -260,6 +275,15 @@ public final class ProcFs {
     /** A file of a process. */
     public static Path of(long pid, String name) {
         return PROC.resolve(Long.toString(pid)).resolve(name);
+    }
+
+    /** Like {@link #text}, for the files that hardened kernels hide. */
+    public static Optional<String> optionalText(Path file) {
+        try {
+            return text(file);
+        } catch (Unreadable e) {
+            return Optional.empty();
+        }
     }
 
     public static Optional<String> text(Path file) {

@@ -52,7 +52,6 @@ record StandbyRejoin(
 
     private static final Pattern SEGMENT = Pattern.compile("\\p{XDigit}{24}");
     private static final Pattern COPYING_PROGRAM = Pattern.compile("/pg_(rewind|basebackup)$");
-    private static final Pattern IO_COUNTER = Pattern.compile("[rw]char: (\\d+)");
 
     /** How many bytes the daemon's running pg_rewind or pg_basebackup has read and written. */
     static long transferredBytes() {
@@ -62,9 +61,7 @@ record StandbyRejoin(
                                 ProcFs.executable(pid)
                                         .filter(COPYING_PROGRAM.asPredicate())
                                         .isPresent())
-                .flatMap(pid -> ProcFs.text(ProcFs.of(pid, "io")).stream())
-                .flatMap(counters -> IO_COUNTER.matcher(counters).results())
-                .mapToLong(counter -> Long.parseLong(counter.group(1)))
+                .mapToLong(pid -> ProcFs.bytesRead(pid) + ProcFs.bytesWritten(pid))
                 .sum();
     }
 
