@@ -125,6 +125,27 @@ class ArchiveGapTest {
         awaitNoGap();
     }
 
+    /** A repository host of pgBackRest admits one archiver at a time. */
+    @Test
+    void aLockThatIsSoonFreeIsNoFailure() throws Exception {
+        next.parameters.put(
+                "archive_command",
+                "case %p in *backfill*) mkdir ../locked-%f && echo unable to acquire lock && exit 50;; esac; "
+                        + next.parameters.get("archive_command"));
+        next.reopen();
+        stop(next, StopMode.FAST);
+        start(next, Optional.empty());
+        next.mustRun(new PostgresAction.Promote(1));
+        cycle(next);
+
+        eventually()
+                .failFast(() -> gap().isPresent())
+                .until(() -> Files.exists(archived(segments.get(2))));
+
+        assertThat(next.home.resolve("locked-" + segments.get(2))).exists();
+        awaitNoGap();
+    }
+
     @Test
     void aHalfWrittenSegmentIsReportedAndRetried() throws Exception {
         Files.writeString(archived(segments.get(0)), "half");
