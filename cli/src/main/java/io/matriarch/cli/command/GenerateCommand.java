@@ -18,7 +18,6 @@ import io.matriarch.cli.generate.PrimaryFollower;
 import io.matriarch.cli.generate.Routing;
 import io.matriarch.cli.generate.RoutingPorts;
 import io.matriarch.cli.generate.SystemdUnit;
-import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.config.load.ConfigLoader;
@@ -218,10 +217,10 @@ final class GenerateCommand extends CtlCommand {
     private String config(Routing routing) {
         return switch (routing) {
             case HAPROXY -> {
-                Routed all = routed();
+                RoutedCluster all = routed();
                 RoutingPorts ports = ports(BALANCER);
                 yield new HaproxyFile(
-                                all.cluster(),
+                                all.name(),
                                 all.members(),
                                 ports.writes(),
                                 ports.reads(),
@@ -281,8 +280,8 @@ final class GenerateCommand extends CtlCommand {
                                     routing,
                                     "callback script: it connects to the primary through HAProxy");
                 };
-        Routed all = routed();
-        return follower.script(all.cluster(), all.members(), ports(PGBOUNCER).writes());
+        RoutedCluster all = routed();
+        return follower.script(all.name(), all.members(), ports(PGBOUNCER).writes());
     }
 
     private String account(Routing routing) {
@@ -332,17 +331,15 @@ final class GenerateCommand extends CtlCommand {
                     "keepalived requires the virtual IP address, for example --address"
                             + " 192.168.1.100/24");
         }
-        Routed all = routed();
-        List<String> names = all.members().stream().map(RoutedMember::name).toList();
-        if (member == null || !names.contains(member)) {
-            throw wrong(
-                    "keepalived requires --member with the name of the member on its host, one of "
-                            + String.join(", ", names));
-        }
-        RoutedMember here = all.members().get(names.indexOf(member));
-        List<RoutedMember> others = new ArrayList<>(all.members());
-        others.remove(here);
-        return new KeepalivedFile(all.cluster(), here, others, address, device).text();
+        RoutedCluster all = routed();
+        RoutedMember here =
+                all.member(member)
+                        .orElseThrow(
+                                () ->
+                                        wrong(
+                                                "keepalived requires --member with the name of the member on its host, one of "
+                                                        + all.memberNames()));
+        return new KeepalivedFile(all.name(), here, all.without(here), address, device).text();
     }
 
     /** The launcher says where the distribution is; else it is where the manual puts it. */
@@ -377,39 +374,12 @@ final class GenerateCommand extends CtlCommand {
         }
     }
 
-    private record Routed(String cluster, List<RoutedMember> members) {}
-
-    private Routed routed() {
+    private RoutedCluster routed() {
         try (CtlSession session = open(Optional.ofNullable(cluster))) {
-            if (offline) {
-                return new Routed(session.cluster(), surroundings().sessions().named(options()));
-            }
-            List<RoutedMember> members = new ArrayList<>();
-            List<String> unknown = new ArrayList<>();
-            session.current()
-                    .view()
-                    .members()
-                    .values()
-                    .forEach(
-                            each ->
-                                    RoutedMember.of(each)
-                                            .ifPresentOrElse(
-                                                    members::add, () -> unknown.add(each.name())));
-            if (members.isEmpty()) {
-                throw new CtlError(
-                        "No member of cluster "
-                                + session.cluster()
-                                + " has published its address; start the members, or use"
-                                + " --offline to take them from the configuration");
-            }
-            if (!unknown.isEmpty()) {
-                console()
-                        .errorLine(
-                                "Skipped members that have not published their address: "
-                                        + String.join(", ", unknown)
-                                        + ". Generate the file again when they are running.");
-            }
-            return new Routed(session.cluster(), members);
+            return offline
+                    ? new RoutedCluster(
+                            session.cluster(), surroundings().sessions().named(options()))
+                    : RoutedCluster.published(session, console());
         }
     }
 }
