@@ -82,7 +82,7 @@ class ApplySettingsTest extends ApplyFixture {
                 text ->
                         text.replace("shared_preload_libraries: lacking", "work_mem: 8MB")
                                 .replace("short_ttl: 10", "short_ttl: 12"));
-        assertThat(chores.apply("")).contains("no restart is needed");
+        assertThat(chores.apply("")).doesNotContain("rolling restart");
         assertThat(hosts.sql("node3", "show work_mem")).isEqualTo("8MB");
         assertThat(hosts.admin(CTL + "show-config")).contains("short_ttl: 12");
 

@@ -129,7 +129,7 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
             return;
         }
         facts.trialStandby().ifPresent(this::tryRules);
-        plan.add(new DynamicSteps.Change(merge, parameters(merge.writes())));
+        plan.add(new DynamicSteps.Change(merge, restartParameters(merge.writes())));
     }
 
     private void tryRules(Node standby) {
@@ -156,11 +156,20 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
      */
     Stream<String> restartFor(Set<String> pending) {
         return Stream.concat(
-                parameters(merge.writes()).stream(),
-                parameters(merge.edits()).stream().filter(pending::contains));
+                restartParameters(merge.writes()).stream(),
+                restartParameters(merge.edits()).stream().filter(pending::contains));
     }
 
-    private static List<String> parameters(List<SettingPath> paths) {
-        return paths.stream().flatMap(path -> path.parameter().stream()).toList();
+    private List<String> restartParameters(List<SettingPath> paths) {
+        return paths.stream()
+                .flatMap(path -> path.parameter().stream())
+                .filter(this::mayNeedRestart)
+                .toList();
+    }
+
+    private boolean mayNeedRestart(String parameter) {
+        return facts.nodes().stream()
+                .anyMatch(
+                        node -> !node.spec().witness() && node.host().mayNeedRestartFor(parameter));
     }
 }

@@ -80,7 +80,7 @@ final class DynamicSteps {
     }
 
     /**
-     * @param parameters those of PostgreSQL that change
+     * @param parameters those of PostgreSQL that change, and may need a restart
      */
     record Change(DynamicMerge merge, List<String> parameters) implements Step {
         @Override

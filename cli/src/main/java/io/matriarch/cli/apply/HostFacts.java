@@ -39,6 +39,8 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
         PARAMETERS_DUE,
         /** The parameters that {@code ALTER SYSTEM} has set, one on each line. */
         ALTERED,
+        /** The parameters that this PostgreSQL changes without a restart, one on each line. */
+        RELOADABLE,
         /** An interrupted run has turned maintenance mode on. */
         PAUSED,
         /** Of the directory that has last changed this host. */
@@ -58,6 +60,11 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
 
     boolean has(Fact fact) {
         return !get(fact).isEmpty();
+    }
+
+    /** True for the parameters of extensions, which PostgreSQL does not list. */
+    boolean mayNeedRestartFor(String parameter) {
+        return get(Fact.RELOADABLE).lines().noneMatch(parameter::equalsIgnoreCase);
     }
 
     Identity identity() {

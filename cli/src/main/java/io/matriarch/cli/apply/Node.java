@@ -106,10 +106,11 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
                 : changesDcs() || changes().stream().anyMatch(Declarations::needsDaemonRestart);
     }
 
-    /** The parameters of PostgreSQL that change with the settings. */
-    Stream<String> changedParameters() {
+    /** The parameters of PostgreSQL that change with the settings, and may need a restart. */
+    Stream<String> restartParameters() {
         return changes().stream()
                 .filter(path -> !DynamicSettings.isDynamicOnly(path))
-                .flatMap(path -> Declarations.parameter(path).stream());
+                .flatMap(path -> Declarations.parameter(path).stream())
+                .filter(host::mayNeedRestartFor);
     }
 }

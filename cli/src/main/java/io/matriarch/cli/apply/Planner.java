@@ -292,7 +292,7 @@ final class Planner {
                 .forEach(member -> pending.addAll(member.pendingRestart().keySet()));
         Set<String> parameters = new TreeSet<>();
         for (Node node : staying) {
-            node.changedParameters().forEach(parameters::add);
+            node.restartParameters().forEach(parameters::add);
             node.host().get(Fact.PARAMETERS_DUE).lines().forEach(parameters::add);
         }
         dynamic.ifPresent(it -> it.restartFor(pending).forEach(parameters::add));

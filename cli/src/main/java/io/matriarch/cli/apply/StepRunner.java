@@ -169,7 +169,7 @@ record StepRunner(
                                 node.changesNeedDaemonRestart()
                                         ? "restart"
                                         : node.needsMoreThanAddressLists() ? "reload" : "keep",
-                                node.changedParameters().collect(Collectors.joining("\n"))));
+                                node.restartParameters().collect(Collectors.joining("\n"))));
         if (facts.cluster().outage().isEmpty()) {
             awaitReload(
                     nodes.stream()

@@ -93,6 +93,7 @@ postgres_facts() {
         return
     fi
     "${bin}postgres" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/' | fact version
+    "${bin}postgres" --describe-config | cut -f 1,2 | grep -v 'postmaster$' | cut -f 1 | fact reloadable
     other_servers "$2" "$3"
     [ ! -e "$2/postgresql.auto.conf" ] || sed -n 's/^\([[:alnum:]_.]*\) *=.*/\L\1/p' "$2/postgresql.auto.conf" | fact altered
     check_parameters "$1" "$4"

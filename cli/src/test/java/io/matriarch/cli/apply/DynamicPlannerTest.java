@@ -66,6 +66,9 @@ class DynamicPlannerTest {
             bootstrap: {dcs: {slots: {s: {type: physical}}}}       | slots.s: (not set) -> {type: physical} | Change
             synchronous_mode_strict: true                          | synchronous_mode_strict: (not set) -> true | Change
             postgresql: {parameters: {max_connections: 200}}       | postgresql.parameters.max_connections: (not set) -> 200 | Change RestartPostgres
+            bootstrap: {dcs: {postgresql: {parameters: {timezone: UTC}}}} | postgresql.parameters.timezone: (not set) -> UTC | Change
+            bootstrap: {dcs: {postgresql: {parameters: {a.b: 1}}}} | postgresql.parameters.a.b: (not set) -> 1 | Change RestartPostgres
+            postgresql: {parameters: {work_mem: 8MB}}              | postgresql.parameters.work_mem: (not set) -> 8MB | ''
             bootstrap: {dcs: {postgresql: {pg_hba: [local all all peer, "host all all all ldap ldapbindpasswd=x"]}}} | -> [..., host all all all ldap ldapbindpasswd=******] | TryRules Change
             """)
     void oneEditTakesOneRun(String edit, String change, String steps) {

@@ -231,6 +231,8 @@ final class ModelCluster {
                                 node.files().of(node.spec(), "ca.crt"),
                                 "certificate",
                                 node.files().of(node.spec(), "member.pem"),
+                                "reloadable",
+                                "TimeZone\nwork_mem\n",
                                 "enabled",
                                 "yes"));
     }
