@@ -5,17 +5,20 @@
 # The margin keeps the conformance rules from failing on a busy machine.
 test_options=(-Dconformance.seed=1 -Dconformance.histories=2 -Dconformance.shrinking=0 -Dconformance.margin=30)
 
+# test_modules QUEUE: prints the modules that can have a test for this queue.
 test_modules() {
     local module
     sed -n 's|^ *<module>\(.*\)</module>$|\1|p' pom.xml | while read -r module; do
-        [ ! -d "$module/src/test" ] || echo "$module"
+        if [ -d "$module/src/test" ] && { [ "$1" != servers ] || grep -rqF '@Tag("real")' "$module/src/test"; }; then
+            echo "$module"
+        fi
     done
 }
 
 listed_jobs() { sed -n "/^\[$1\]\$/,/^\[/{/^[a-z]/p}" dev/tests/queues.ini; }
 
 # queue_jobs QUEUE: prints the listed jobs, and then each module that has no line of its own, so that no test is left out.
-queue_jobs() { { listed_jobs "$1" && test_modules; } | awk '!seen[$0]++'; }
+queue_jobs() { { listed_jobs "$1" && test_modules "$1"; } | awk '!seen[$0]++'; }
 
 # Turns names of classes into a regular expression for their full names.
 class_pattern() {

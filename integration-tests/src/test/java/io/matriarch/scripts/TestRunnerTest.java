@@ -80,7 +80,7 @@ class TestRunnerTest {
         tree.script("bin/report", REPORT);
         tree.script("dev/stage", "");
         tree.write("pom.xml", "  <module>postgres</module>\n  <module>without-tests</module>\n");
-        tree.write("postgres/src/test/OneTest.java", "");
+        tree.write("postgres/src/test/OneTest.java", "@Tag(\"real\")");
         tree.write(QUEUES, "[cpu]\n[servers]\n");
         tree.script("dev/postgresql", "echo pg$1");
         tree.script("dev/lint", "exit \"${LINT_CODE:-0}\"");
@@ -121,6 +121,13 @@ class TestRunnerTest {
                         "include-classname (.*\\.)?(ATest|BTest) --include-tag real" + tags,
                         "include-classname (.*\\.)?(CTest) --include-tag real" + tags,
                         others + "(.*\\.)?(ATest|BTest|CTest) --include-tag real" + tags);
+    }
+
+    @Test
+    void aModuleWithoutTestsOnServersGetsNoJvmInThatQueue() throws Exception {
+        tree.write("postgres/src/test/OneTest.java", "");
+
+        assertThat(tree.run("./test").output()).contains("no test of the queue \"servers\" ran");
     }
 
     @Test
