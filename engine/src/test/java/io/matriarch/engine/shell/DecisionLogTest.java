@@ -10,6 +10,7 @@ import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.port.FormerMembers;
+import io.matriarch.engine.port.LocalState.DataDirectory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +66,21 @@ class DecisionLogTest {
                 .singleElement()
                 .asString()
                 .contains("waiting for leader to bootstrap", "matriarchctl remove", "[rule 417]");
+    }
+
+    @Test
+    void aDirectoryWithoutADatabaseWarnsAlsoWithALeader() {
+        Situations remains =
+                member().ledBy("b")
+                        .local(
+                                Situations.directory(
+                                        DataDirectory.PRESENT, Optional.empty(), false));
+
+        assertThat(warnings(1, remains)).isEmpty();
+        assertThat(warnings(9, remains))
+                .singleElement()
+                .asString()
+                .contains("system ID is invalid", "matriarchctl reinit", "[rule 421]");
     }
 
     @Test

@@ -31,6 +31,10 @@ public record DataDirectory(Path path) {
 
     static final String LOST_AND_FOUND = "lost+found";
 
+    /** The daemon can write these again while the operator deletes the data of a running server. */
+    private static final Pattern SCRATCH_FILE =
+            Pattern.compile("matriarch[.]reserve[.].*|pgsql_tmp[.]matriarch_.*");
+
     /** As many symbolic links as the kernel follows. */
     private static final int LINKS = 40;
 
@@ -49,6 +53,7 @@ public record DataDirectory(Path path) {
         try (Stream<Path> entries = Files.list(path)) {
             boolean empty =
                     entries.map(entry -> entry.getFileName().toString())
+                            .filter(SCRATCH_FILE.asMatchPredicate().negate())
                             .allMatch(name -> name.startsWith(".") || name.equals(LOST_AND_FOUND));
             return new Look(
                     empty ? LocalState.DataDirectory.EMPTY : LocalState.DataDirectory.PRESENT, "");
@@ -205,6 +210,17 @@ public record DataDirectory(Path path) {
                             + " move its contents elsewhere and run: rmdir "
                             + remains,
                     e);
+        }
+    }
+
+    /** Does nothing unless the directory counts as empty. */
+    void removeScratchFiles() throws IOException {
+        if (empty()) {
+            for (Path entry : entries()) {
+                if (SCRATCH_FILE.matcher(entry.getFileName().toString()).matches()) {
+                    Files.deleteIfExists(entry);
+                }
+            }
         }
     }
 

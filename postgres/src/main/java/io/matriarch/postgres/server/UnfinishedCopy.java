@@ -376,6 +376,7 @@ public final class UnfinishedCopy {
     /** Fails with what to do if nobody can fill the directory, whatever the method. */
     public void makeRoom() throws IOException {
         installation.get().directory().checkLink();
+        installation.get().directory().removeScratchFiles();
         // With a prefix the server has another user than this process.
         if (!installation.get().commands().hasPrefix()) {
             installation.get().directory().replaceIfForeign(ProcFs.ownUser());

@@ -57,6 +57,22 @@ class DataDirectoryTest {
     }
 
     @Test
+    void theDaemonsScratchFilesAreNoData() throws Exception {
+        DataDirectory directory = new DataDirectory(base);
+        Path reserve = Files.createFile(base.resolve("matriarch.reserve.1"));
+        Files.createFile(base.resolve("pgsql_tmp.matriarch_probe"));
+        Path other = Files.createFile(base.resolve("postgresql.conf"));
+        directory.removeScratchFiles();
+        assertThat(reserve).exists();
+
+        Files.delete(other);
+        assertThat(directory.empty()).isTrue();
+        directory.removeScratchFiles();
+        assertThat(base).isEmptyDirectory();
+        new DataDirectory(base.resolve("missing")).removeScratchFiles();
+    }
+
+    @Test
     void whatWasFoundOnAVolumeIsNotRemoved() throws Exception {
         Path remains = Files.createDirectory(base.resolve("lost+found"));
         Path file = Files.createFile(remains.resolve("#12"));

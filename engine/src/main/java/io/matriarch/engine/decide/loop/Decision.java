@@ -63,15 +63,19 @@ public record Decision(
     }
 
     /**
-     * The cluster has had no leader for longer than a failover takes, and this member can do
-     * nothing about that. Another member's bootstrap and maintenance mode are no such wait.
+     * This member cannot use its data directory. Or the cluster has had no leader for longer than a
+     * failover takes, and this member can do nothing about that. Another member's bootstrap and
+     * maintenance mode are no such wait.
      */
     public boolean waitsForOperator(Situation observed) {
         Situation s = observed.withMemory(memory);
-        if (s.view().isEmpty()
-                || Maintenance.leavesPostgresToOperator(s)
-                || !Vacancy.isOverdue(s)) {
+        if (s.view().isEmpty() || Maintenance.leavesPostgresToOperator(s)) {
             return false;
+        }
+        if (!Vacancy.isOverdue(s)) {
+            return state == HaState.WITHOUT_DATA
+                    && effects.isEmpty()
+                    && DataDirectoryChecks.hasLostData(s);
         }
         boolean bootstrapping = s.cluster().initialize().equals(Optional.of(""));
         return state == HaState.WITHOUT_DATA

@@ -131,7 +131,8 @@ final class WithoutData {
                         s,
                         "data dir for the cluster is not empty, but system ID is invalid;"
                                 + " check postgresql.data_dir and postgresql.bin_dir, and run"
-                                + " pg_controldata");
+                                + " pg_controldata. To replace its content with a base backup, run: matriarchctl reinit %s %s"
+                                        .formatted(s.me().scope(), s.me().name()));
         return s.named() && !DataDirectoryChecks.hasLostData(s) ? move.lookAgainSoon() : move;
     }
 
