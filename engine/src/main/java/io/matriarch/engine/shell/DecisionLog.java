@@ -20,7 +20,7 @@ final class DecisionLog {
 
     private static final String FORMAT = "{} [rule {}]";
 
-    /** The warnings since the cluster last had a leader. */
+    /** The warnings since the cluster last had a leader and this member did not wait. */
     private final Set<String> warned = new HashSet<>();
 
     private Decision last = Decision.NONE;
@@ -33,10 +33,11 @@ final class DecisionLog {
     void decided(Situation s, Decision decision) {
         // Idle cycles are loop_wait apart, give or take some milliseconds.
         boolean heartbeat = s.now() - loggedAt >= s.settings().loopWait().toNanos() / 10 * 9;
-        if (!s.unlockedOrUnseen()) {
+        boolean waits = decision.waitsForOperator(s);
+        if (!waits && !s.unlockedOrUnseen()) {
             warned.clear();
         }
-        if (decision.waitsForOperator(s) && warned.add(decision.message())) {
+        if (waits && warned.add(decision.message())) {
             loggedAt = s.now();
             LOG.warn(FORMAT, decision.message(), decision.rule());
         } else if (decision.rule() != last.rule() || !decision.message().equals(last.message())) {
