@@ -28,7 +28,7 @@ final class MemberClients {
 
     /**
      * On Kubernetes, the member key does not expire, and another Pod can get its address (decision
-     * 0056).
+     * 0052).
      */
     boolean isDuplicate(LocalConfig config, String apiUrl) {
         boolean mayBeReused = config.dcs().name().equals("kubernetes");
