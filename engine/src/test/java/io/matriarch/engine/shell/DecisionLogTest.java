@@ -49,7 +49,7 @@ class DecisionLogTest {
         assertThat(warnings(9, refusingToBootstrap()))
                 .singleElement()
                 .asString()
-                .contains("not bootstrapping", "regardless, run:", "[rule 412]");
+                .contains("not bootstrapping", "To bootstrap regardless", "[rule 412]");
     }
 
     @Test

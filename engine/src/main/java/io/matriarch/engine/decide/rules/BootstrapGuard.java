@@ -131,8 +131,8 @@ public final class BootstrapGuard {
                         s,
                         "not bootstrapping a new cluster because "
                                 + reason
-                                + "; waiting for leader to bootstrap. To create an empty cluster"
-                                + " regardless, run: "
+                                + "; waiting for leader to bootstrap. To bootstrap regardless, with an"
+                                + " empty database or with bootstrap.method, run: "
                                 + s.formerMembers().overrideCommand())
                 .lookAgainAfter(AGAIN);
     }

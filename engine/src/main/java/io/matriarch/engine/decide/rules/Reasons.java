@@ -254,8 +254,8 @@ public final class Reasons {
                 Kind.SYNCHRONOUS,
                 sentence,
                 sentence,
-                "start the daemon of %s, or accept a possible data loss: %s"
-                        .formatted(list(missing), failover()));
+                "start the daemon of %s, unless you have restored %s from a backup, because a member with later commits would undo the restore. After a restore, or to accept a possible data loss, run: %s"
+                        .formatted(list(missing), member, failover()));
     }
 
     Reason recoveringLeader(String leader, Duration limit) {

@@ -64,7 +64,7 @@ class BootstrapGuardTest {
                 arguments(knowingB(false).silentPeer("b"), "b may have data and did not respond"),
                 arguments(
                         knowingB(false).silentPeer("b"),
-                        "To create an empty cluster regardless, run: rm members"),
+                        "To bootstrap regardless, with an empty database or with bootstrap.method, run: rm members"),
                 arguments(
                         alone().knowing(term(1, "b")).emptyPeer("b").silentPeer("c"),
                         "c may have data"));
