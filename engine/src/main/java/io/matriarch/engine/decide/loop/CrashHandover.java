@@ -213,6 +213,7 @@ final class CrashHandover {
                 .then(new Effect.DecideAgain());
     }
 
+    /** A failover at primary_start_timeout would lose WAL, so that time begins again. */
     private static Move stop(Situation s, Attempt attempt, CrashChoice.HandOver to) {
         Move move =
                 say(
@@ -222,7 +223,8 @@ final class CrashHandover {
         if (s.action().isEmpty()) {
             Attempt stopping = attempt.at(Stage.STOPPING, s.now()).withSuccessor(to.successor());
             return move.start(new PostgresAction.StopAtEndOfWal())
-                    .remembering(with(s.memory(), stopping));
+                    .remembering(with(s.memory(), stopping))
+                    .withLeader(it -> it.withUselessSince(OptionalLong.empty()));
         }
         Move waiting = move.remembering(with(s.memory(), attempt)).lookAgainAfter(POLL);
         return s.action().get().cancelled() ? waiting : waiting.then(new Effect.CancelAction());
