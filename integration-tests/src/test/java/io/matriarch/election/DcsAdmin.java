@@ -57,6 +57,20 @@ final class DcsAdmin {
                 () -> json.readTree(get("status")).path("optime").asLong() >= position);
     }
 
+    /** Waits until the floor in etcd covers all commits so far. */
+    void awaitFloor(Node primary) throws SQLException {
+        long position = Long.parseLong(primary.value("select pg_current_wal_lsn() - '0/0'"));
+        ObjectMapper json = new ObjectMapper();
+        cluster.await(
+                "a floor past the last commit",
+                () -> {
+                    // The floor skips some positions, so an idle primary may not reach this one.
+                    primary.value("select txid_current()");
+                    return json.readTree(get("status")).at("/matriarch_floor/lsn").asLong()
+                            >= position;
+                });
+    }
+
     /** Deletes all keys of the cluster in etcd, while the members keep running. */
     void deleteAllKeys() throws IOException, InterruptedException {
         etcdctl("del", "--prefix", MemberFile.NAMESPACE + MemberFile.SCOPE + "/");

@@ -41,13 +41,13 @@ class LaggingQuorumStandbyTest {
             leader.execute(BULK_LOAD);
             cluster.dcs().awaitListed(successor);
             leader.commitRows("unlisted");
-            cluster.dcs().awaitRenewal(leader);
+            cluster.dcs().awaitFloor(leader);
 
             receiveBufferedWal(receiver);
             keepSlowStandbysListed();
             cluster.dcs().awaitListed(successor, lagging);
             leader.commitRows("listed");
-            cluster.dcs().awaitRenewal(leader);
+            cluster.dcs().awaitFloor(leader);
             leader.kill();
         } finally {
             Signals.thaw(receiver);

@@ -48,7 +48,7 @@ class StandbyWithOlderDataTest {
         start(strict());
         takeSnapshot();
         primary.commitRows("acknowledged");
-        cluster.dcs().awaitRenewal(primary);
+        cluster.dcs().awaitFloor(primary);
 
         standby.stop();
         Shell.copy(file("snapshot"), standby.dataDirectory());
@@ -65,7 +65,7 @@ class StandbyWithOlderDataTest {
         start(Plans.withWalArchive(Plans.strict(Plans.synchronous())).withMembers(2));
         takeSnapshot();
         primary.commitRows("archived");
-        cluster.dcs().awaitRenewal(primary);
+        cluster.dcs().awaitFloor(primary);
         // Without its daemon, the primary publishes no later floor.
         primary.killDaemon();
         String segment = primary.value("select pg_walfile_name(pg_switch_wal())");
