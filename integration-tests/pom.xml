@@ -28,6 +28,7 @@
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-raft</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-zookeeper</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-test-servers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-peer-keys</artifactId><scope>test</scope></dependency>
     <!-- The end-to-end tests run the built distribution; this makes Maven build it first. -->
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-test-lab</artifactId><version>${project.version}</version><scope>test</scope></dependency>

@@ -3,10 +3,12 @@ package io.matriarch.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servers.EtcdCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
@@ -146,16 +148,18 @@ class BadStoreTest {
     void badCertificate() throws Exception {
         Path folder = Files.createDirectory(bench.scratch().file("tls"));
         LoopbackCertificates made = new LoopbackCertificates(folder);
-        try (SecuredServer etcd = SecuredServer.etcd(made)) {
+        List<String> tls =
+                List.of("--cert-file=" + made.server(), "--key-file=" + made.serverKey());
+        try (EtcdCluster etcd = EtcdCluster.startTls(1, tls)) {
             refused(
                     bench.yaml(
                             """
                             etcd3:
-                              hosts: 127.0.0.1:%d
+                              hosts: %s
                               protocol: https
                               cacert: %s
                             """
-                                    .formatted(etcd.port(), made.otherAuthority())),
+                                    .formatted(etcd.hosts(), made.otherAuthority())),
                     "could not establish a TLS connection to etcd",
                     "check protocol, cacert, cert and key");
         }

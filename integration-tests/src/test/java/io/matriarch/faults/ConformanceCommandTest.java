@@ -1,20 +1,16 @@
 package io.matriarch.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.lab.Ports;
-import java.io.IOException;
+import io.matriarch.servers.EtcdCluster;
 import java.io.InputStream;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code matriarch conformance} of the built distribution. */
 @Tag("real")
 class ConformanceCommandTest {
-    private static final Path ETCD = Path.of("/usr/bin/etcd");
-
     @TempDir private Path folder;
 
     private record Ended(int code, String said) {}
@@ -83,19 +77,10 @@ class ConformanceCommandTest {
     @Tag("long")
     @DisplayName("on a live etcd the wanted rules pass, under faults of links, and nothing is left")
     void live() throws Exception {
-        assumeTrue(Files.isExecutable(ETCD), "etcd is not installed: run dev/provision servers");
-        List<Integer> ports = Ports.free(2);
-        String clients = "http://127.0.0.1:" + ports.get(0);
-        String peers = "http://127.0.0.1:" + ports.get(1);
-        Process etcd = etcd(clients, peers);
-        try {
-            Awaitility.await("an etcd that serves")
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> serves(clients));
-            Ended ended =
-                    run(
-                            "etcd3: {hosts: '127.0.0.1:" + ports.get(0) + "'}",
-                            "--rules=W1,W2,R4,O2,O3");
+        try (EtcdCluster etcd = EtcdCluster.startWithDefaultTimeouts()) {
+            // The command gives up after a few seconds without a quorum.
+            etcd.awaitQuorum();
+            Ended ended = run("etcd3: {hosts: '" + etcd.hosts() + "'}", "--rules=W1,W2,R4,O2,O3");
             assertThat(ended.code()).as(ended.said()).isZero();
             assertThat(ended.said())
                     .contains(
@@ -105,49 +90,7 @@ class ConformanceCommandTest {
                     .contains("4 rules passed, 0 failed, 1 not run");
             assertThat(Files.readString(folder.resolve("conformance-reports/etcd3.md")))
                     .contains("| plug-in version | 0.", "| W1 | passed |", "| L1 | not run |");
-            assertThat(keys(clients)).isEqualTo("0");
-        } finally {
-            etcd.destroyForcibly().waitFor();
-        }
-    }
-
-    private Process etcd(String clients, String peers) throws IOException {
-        return new ProcessBuilder(
-                        ETCD.toString(),
-                        "--data-dir=" + folder.resolve("etcd"),
-                        "--listen-client-urls=" + clients,
-                        "--advertise-client-urls=" + clients,
-                        "--listen-peer-urls=" + peers,
-                        "--initial-advertise-peer-urls=" + peers,
-                        "--initial-cluster=default=" + peers)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("etcd.log").toFile())
-                .start();
-    }
-
-    /** The command asks once, and gives up after a few seconds. */
-    private static boolean serves(String clients) {
-        try (InputStream health = URI.create(clients + "/health").toURL().openStream()) {
-            return new String(health.readAllBytes(), StandardCharsets.UTF_8).contains("true");
-        } catch (IOException e) {
-            return false; // not yet
-        }
-    }
-
-    /** How many there are. */
-    private static String keys(String clients) throws Exception {
-        ProcessBuilder count =
-                new ProcessBuilder(
-                        "etcdctl", "--endpoints=" + clients, "get", "", "--prefix", "--keys-only");
-        count.environment().put("ETCDCTL_API", "3");
-        Process process = count.redirectErrorStream(true).start();
-        try (InputStream output = process.getInputStream()) {
-            long lines =
-                    new String(output.readAllBytes(), StandardCharsets.UTF_8)
-                            .lines()
-                            .filter(line -> !line.isBlank())
-                            .count();
-            return Long.toString(lines);
+            assertThat(etcd.ctl("get", "", "--prefix", "--keys-only")).isBlank();
         }
     }
 }

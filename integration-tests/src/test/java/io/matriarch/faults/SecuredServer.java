@@ -5,10 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.conformance.server.ServerProcesses;
-import io.matriarch.conformance.tls.LoopbackCertificates;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -47,30 +44,6 @@ final class SecuredServer implements AutoCloseable {
         this.processes = new ServerProcesses(name, launch);
         this.port = port;
         processes.begin(1, () -> processes.await(0, name + " that serves", START, serves));
-    }
-
-    /** An etcd that speaks TLS only. Skips the test if there is none. */
-    static SecuredServer etcd(LoopbackCertificates made) {
-        Programs.assumeInstalled("etcd", "install etcd-server");
-        List<Integer> ports = LoopbackPorts.free(2);
-        String client = "https://127.0.0.1:" + ports.get(0);
-        String peer = "http://127.0.0.1:" + ports.get(1);
-        return new SecuredServer(
-                "etcd",
-                (server, home) ->
-                        List.of(
-                                "etcd",
-                                "--name=one",
-                                "--data-dir=" + home.resolve("data"),
-                                "--listen-client-urls=" + client,
-                                "--advertise-client-urls=" + client,
-                                "--listen-peer-urls=" + peer,
-                                "--initial-advertise-peer-urls=" + peer,
-                                "--initial-cluster=one=" + peer,
-                                "--cert-file=" + made.server(),
-                                "--key-file=" + made.serverKey()),
-                ports.get(0),
-                () -> listens(ports.get(0)));
     }
 
     /** A Consul that wants tokens. Skips the test if there is none. */
@@ -116,14 +89,6 @@ final class SecuredServer implements AutoCloseable {
                     .max(Comparator.naturalOrder());
         } catch (IOException e) {
             return Optional.empty(); // no cache: nothing was made yet
-        }
-    }
-
-    private static boolean listens(int port) {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false; // not yet
         }
     }
 

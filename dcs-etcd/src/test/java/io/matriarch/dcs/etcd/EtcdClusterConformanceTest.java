@@ -2,6 +2,7 @@ package io.matriarch.dcs.etcd;
 
 import io.matriarch.conformance.StoreControl;
 import io.matriarch.conformance.ThreeServersConformance;
+import io.matriarch.servers.EtcdCluster;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.Section;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.matriarch.dcs.etcd;
 
 import io.matriarch.conformance.DcsConformance;
 import io.matriarch.conformance.StoreControl;
+import io.matriarch.servers.EtcdCluster;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.Section;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.proxy.FaultProxy;
+import io.matriarch.servers.EtcdCluster;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.EntryKind;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.matriarch.conformance.Opening;
+import io.matriarch.servers.EtcdCluster;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.tls.LoopbackCertificates;
 import io.matriarch.conformance.tls.TestAuthority;
+import io.matriarch.servers.EtcdCluster;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
@@ -40,7 +41,7 @@ class EtcdIpv6Test {
 
     @Test
     void everySettingAcceptsAnAddress() {
-        try (EtcdCluster etcd = EtcdCluster.start(List.of(EtcdCluster.Place.IPV6_LOOPBACK))) {
+        try (EtcdCluster etcd = EtcdCluster.start(List.of(EtcdCluster.Member.IPV6_LOOPBACK))) {
             int port = etcd.address(0).getPort();
             assertWorks(Map.of("hosts", "[::1]:" + port));
             assertWorks(Map.of("hosts", List.of("::1:" + port)));
@@ -60,9 +61,9 @@ class EtcdIpv6Test {
 
     @Test
     void discoveredServersAreUsedWhenTheConfiguredOneFails() throws InterruptedException {
-        EtcdCluster.Place ipv6 = EtcdCluster.Place.IPV6_LOOPBACK;
+        EtcdCluster.Member ipv6 = EtcdCluster.Member.IPV6_LOOPBACK;
         try (EtcdCluster etcd =
-                EtcdCluster.start(List.of(EtcdCluster.Place.LOOPBACK, ipv6, ipv6))) {
+                EtcdCluster.start(List.of(EtcdCluster.Member.LOOPBACK, ipv6, ipv6))) {
             etcd.awaitMember(1);
             etcd.awaitMember(2);
             try (Dcs dcs = Opened.member(etcd.host(0), "a", hint -> {})) {
@@ -97,7 +98,7 @@ class EtcdIpv6Test {
     private static EtcdCluster startTls(Path certificate, Path key) {
         return EtcdCluster.start(
                 "https",
-                List.of(EtcdCluster.Place.IPV6_LOOPBACK),
+                List.of(EtcdCluster.Member.IPV6_LOOPBACK),
                 List.of("--cert-file=" + certificate, "--key-file=" + key));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.etcd.jetcd.KV;
+import io.matriarch.servers.EtcdCluster;
 import io.matriarch.spi.Section;
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.matriarch.dcs.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.Opening;
+import io.matriarch.servers.EtcdCluster;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.LeaderUpdate;

@@ -3,6 +3,7 @@ package io.matriarch.dcs.etcd;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.conformance.server.Programs;
+import io.matriarch.servers.EtcdCluster;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,14 +63,14 @@ final class SeparateHost implements AutoCloseable {
     }
 
     /** Where the server on this host listens, and how it is started. */
-    EtcdCluster.Place inside(String... options) {
-        return new EtcdCluster.Place(
+    EtcdCluster.Member inside(String... options) {
+        return new EtcdCluster.Member(
                 NET + "2", NET + "6", List.of("ip", "netns", "exec", SPACE), List.of(options));
     }
 
     /** Where a server on this machine listens, so that the one inside reaches it. */
-    EtcdCluster.Place outside() {
-        return new EtcdCluster.Place("127.0.0.1", NET + "5", List.of(), List.of());
+    EtcdCluster.Member outside() {
+        return new EtcdCluster.Member("127.0.0.1", NET + "5", List.of(), List.of());
     }
 
     /** Cuts the server off from the others, at its own end; clients still reach it. */

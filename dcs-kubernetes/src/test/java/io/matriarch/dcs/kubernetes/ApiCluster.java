@@ -7,6 +7,7 @@ import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.conformance.tls.TestAuthority;
+import io.matriarch.servers.EtcdCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,9 +26,6 @@ import java.util.stream.IntStream;
 final class ApiCluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(3);
 
-    /** Of the processes; the API servers follow it. */
-    private static final int STORE = 0;
-
     private final ServerProcesses processes = new ServerProcesses("kubernetes", this::command);
     private final Path folder = processes.directory();
     private final String program;
@@ -35,22 +33,19 @@ final class ApiCluster implements AutoCloseable {
     private final TestAuthority certificates;
     private final List<Integer> ports;
     private final List<String> serving = new ArrayList<>();
-    private final int storePort;
-    private final int peerPort;
     private final Admin admin;
+    private final EtcdCluster etcd;
 
     private ApiCluster(String program, String host, List<String> serving) throws IOException {
         this.program = program;
         this.host = host;
         this.certificates = certificates(folder);
         this.serving.addAll(serving);
-        List<Integer> free = LoopbackPorts.free(serving.size() + 2);
-        this.storePort = free.get(0);
-        this.peerPort = free.get(1);
-        this.ports = free.subList(2, free.size());
+        this.ports = LoopbackPorts.free(serving.size());
         Files.writeString(
                 folder.resolve("tokens.csv"), Admin.TOKEN + ",admin,1,\"system:masters\"\n");
         this.admin = at(0, Admin.TOKEN);
+        this.etcd = EtcdCluster.startWithDefaultTimeouts();
     }
 
     /** Speaks to this very server, whatever its certificate names. */
@@ -90,17 +85,23 @@ final class ApiCluster implements AutoCloseable {
 
     private static ApiCluster start(String host, List<String> serving) {
         String program = assumeInstalled();
+        ApiCluster cluster;
         try {
-            ApiCluster cluster = new ApiCluster(program, host, serving);
-            cluster.processes.begin(1 + serving.size(), cluster::awaitServing);
-            return cluster;
+            cluster = new ApiCluster(program, host, serving);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+        try {
+            cluster.processes.begin(serving.size(), cluster::awaitServing);
+            return cluster;
+        } catch (RuntimeException e) {
+            cluster.close();
+            throw e;
         }
     }
 
     private static String assumeInstalled() {
-        Programs.assumeInstalled("etcd", "install etcd-server (dev/provision does)");
+        EtcdCluster.assumeInstalled("etcd");
         Programs.assumeInstalled("openssl", "dev/provision installs it");
         Optional<String> found = apiServer();
         assumeTrue(
@@ -154,19 +155,19 @@ final class ApiCluster implements AutoCloseable {
     }
 
     void kill(int server) {
-        processes.kill(1 + server);
+        processes.kill(server);
     }
 
     void restart(int server) {
-        processes.start(1 + server);
+        processes.start(server);
     }
 
     void freeze(int server) {
-        processes.freeze(1 + server);
+        processes.freeze(server);
     }
 
     void thaw(int server) {
-        processes.thaw(1 + server);
+        processes.thaw(server);
     }
 
     void each(java.util.function.IntConsumer action) {
@@ -174,52 +175,23 @@ final class ApiCluster implements AutoCloseable {
     }
 
     void killStore() {
-        processes.kill(STORE);
+        etcd.kill(0);
     }
 
     void startStore() {
-        processes.start(STORE);
-    }
-
-    private List<String> command(int process, Path home) {
-        return process == STORE ? etcd(home) : apiServer(process - 1);
-    }
-
-    private List<String> etcd(Path home) {
-        String client = "http://127.0.0.1:" + storePort;
-        String peer = "http://127.0.0.1:" + peerPort;
-        return List.of(
-                "etcd",
-                "--name=m",
-                "--data-dir=" + home.resolve("data"),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=m=" + peer,
-                "--logger=zap");
+        etcd.launchAgain(0);
     }
 
     /** Writes into the store itself, past what the API server allows. */
     void plant(String key, String json) {
-        Programs.assumeInstalled("etcdctl", "dev/provision installs it");
-        Programs.run(
-                List.of(
-                        "env",
-                        "ETCDCTL_API=3",
-                        "etcdctl",
-                        "--endpoints=http://127.0.0.1:" + storePort,
-                        "--command-timeout=60s",
-                        "put",
-                        key,
-                        json));
+        etcd.ctl("put", key, json);
     }
 
-    private List<String> apiServer(int server) {
+    private List<String> command(int server, Path home) {
         String shown = serving.get(server);
         return List.of(
                 program,
-                "--etcd-servers=http://127.0.0.1:" + storePort,
+                "--etcd-servers=" + etcd.url(0),
                 "--bind-address=" + host,
                 "--secure-port=" + port(server),
                 "--tls-cert-file=" + certificates.file(shown + ".pem"),
@@ -242,7 +214,7 @@ final class ApiCluster implements AutoCloseable {
     void awaitServing() {
         for (int i = 0; i < size(); i++) {
             Admin each = at(i, Admin.TOKEN);
-            processes.await(1 + i, "an API server that serves", START, () -> ready(each));
+            processes.await(i, "an API server that serves", START, () -> ready(each));
         }
     }
 
@@ -257,6 +229,8 @@ final class ApiCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.close();
+        try (etcd) {
+            processes.close();
+        }
     }
 }
