@@ -3,6 +3,8 @@ package io.matriarch.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servers.ConsulBinary;
+import io.matriarch.servers.ConsulServers;
 import io.matriarch.servers.EtcdCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -169,12 +171,12 @@ class BadStoreTest {
     @DisplayName("a token that the store does not know")
     void wrongToken() throws Exception {
         String token = "11111111-2222-3333-4444-555555555555";
-        try (SecuredServer consul = SecuredServer.consul()) {
+        try (ConsulServers consul = ConsulServers.startWithAcls(ConsulBinary.newest())) {
             Daemon daemon =
                     bench.run(
                             bench.yaml(
-                                    "consul: {host: '127.0.0.1:%d', token: %s}\n"
-                                            .formatted(consul.port(), token)));
+                                    "consul: {host: '%s', token: %s}\n"
+                                            .formatted(consul.host(0), token)));
             ended(daemon, "access denied by Consul", "check consul.token");
             assertThat(daemon.text()).doesNotContain(token);
         }

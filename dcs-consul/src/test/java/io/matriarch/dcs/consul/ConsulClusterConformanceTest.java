@@ -1,5 +1,6 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.servers.ConsulBinary;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -3,6 +3,7 @@ package io.matriarch.dcs.consul;
 import io.matriarch.conformance.Link;
 import io.matriarch.conformance.LocalServers;
 import io.matriarch.conformance.StoreControl;
+import io.matriarch.servers.ConsulServers;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import java.util.EnumSet;

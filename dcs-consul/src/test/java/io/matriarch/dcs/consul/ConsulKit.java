@@ -2,6 +2,8 @@ package io.matriarch.dcs.consul;
 
 import io.matriarch.conformance.DcsConformance;
 import io.matriarch.conformance.StoreControl;
+import io.matriarch.servers.ConsulBinary;
+import io.matriarch.servers.ConsulServers;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.Section;
 import java.time.Duration;
@@ -21,10 +23,7 @@ abstract class ConsulKit extends DcsConformance {
         static Stores start(ConsulBinary which, int count) {
             ConsulServers open = ConsulServers.start(which, count);
             try {
-                return new Stores(
-                        open,
-                        ConsulServers.start(
-                                which, 1, AccessRules.CONFIGURATION, AccessRules.MANAGER));
+                return new Stores(open, ConsulServers.startWithAcls(which));
             } catch (RuntimeException e) {
                 open.close();
                 throw e;

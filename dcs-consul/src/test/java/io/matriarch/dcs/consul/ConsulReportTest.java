@@ -3,6 +3,8 @@ package io.matriarch.dcs.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.Opening;
+import io.matriarch.servers.ConsulBinary;
+import io.matriarch.servers.ConsulServers;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.StoreReport;

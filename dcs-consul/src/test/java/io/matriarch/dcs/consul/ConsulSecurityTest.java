@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servers.ConsulBinary;
+import io.matriarch.servers.ConsulServers;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.EntryKind;
@@ -145,11 +147,9 @@ class ConsulSecurityTest {
     @Test
     @Tag("long")
     void tokens() {
-        try (ConsulServers consul =
-                ConsulServers.start(
-                        ConsulBinary.newest(), 1, AccessRules.CONFIGURATION, AccessRules.MANAGER)) {
+        try (ConsulServers consul = ConsulServers.startWithAcls(ConsulBinary.newest())) {
             Map<String, Object> section = new HashMap<>(Map.of("host", consul.host(0)));
-            section.put("token", AccessRules.MANAGER);
+            section.put("token", ConsulServers.MANAGEMENT_TOKEN);
             proves(section);
             section.put("token", tokenOfTheManual(consul));
             proves(section);
@@ -172,9 +172,7 @@ class ConsulSecurityTest {
     @Test
     @Tag("long")
     void anotherTokenIsTakenAtAReloadAndTheLeaseStays() {
-        try (ConsulServers consul =
-                ConsulServers.start(
-                        ConsulBinary.newest(), 1, AccessRules.CONFIGURATION, AccessRules.MANAGER)) {
+        try (ConsulServers consul = ConsulServers.startWithAcls(ConsulBinary.newest())) {
             Section before =
                     new Section(
                             "consul",
@@ -226,9 +224,7 @@ class ConsulSecurityTest {
     @Test
     @Tag("long")
     void aTokenThatMayNotWriteTheKeysIsToldFromALostRace() {
-        try (ConsulServers consul =
-                ConsulServers.start(
-                        ConsulBinary.newest(), 1, AccessRules.CONFIGURATION, AccessRules.MANAGER)) {
+        try (ConsulServers consul = ConsulServers.startWithAcls(ConsulBinary.newest())) {
             String token =
                     token(
                             consul,

@@ -10,6 +10,8 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servers.ConsulBinary;
+import io.matriarch.servers.ConsulServers;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.MemberEntry;
 import io.matriarch.spi.Value;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.conformance.Opening;
+import io.matriarch.servers.ConsulBinary;
+import io.matriarch.servers.ConsulServers;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
@@ -430,7 +432,7 @@ class ConsulWireTest {
     void aTtlBelowTheLimitOfTheServersIsRaised() {
         try (ConsulServers usual =
                         ConsulServers.start(
-                                ConsulBinary.newest(), 1, ", \"session_ttl_min\": \"10s\"", "");
+                                ConsulBinary.newest(), 1, ", \"session_ttl_min\": \"10s\"");
                 Dcs short6 = Opened.member(usual, "a")) {
             short6.touch(Opening.replica("a", "{}"), Opening.within(5));
             assertThat(short6.traits().effectiveTtl()).isEqualTo(Duration.ofSeconds(20));

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.consul;
 
 import io.matriarch.conformance.Opening;
+import io.matriarch.servers.ConsulServers;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsListener;
