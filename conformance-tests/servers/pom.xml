@@ -13,5 +13,12 @@
   <name>Matriarch DCS servers for tests</name>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId></dependency>
+    <!-- Optional, because its Netty must not reach the tests of other backends. A module that starts ZooKeeper adds the jars. -->
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <optional>true</optional>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 </project>

@@ -3,6 +3,7 @@ package io.matriarch.dcs.zookeeper;
 import io.matriarch.conformance.Link;
 import io.matriarch.conformance.LocalServers;
 import io.matriarch.conformance.StoreControl;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import java.util.EnumSet;

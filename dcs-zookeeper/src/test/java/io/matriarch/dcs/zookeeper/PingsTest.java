@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.backend.ResponseTime;
 import io.matriarch.conformance.Opening;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.Section;
 import java.time.Duration;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.conformance.StoreControl;
 import io.matriarch.conformance.ThreeServersConformance;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.Section;
 import java.time.Duration;

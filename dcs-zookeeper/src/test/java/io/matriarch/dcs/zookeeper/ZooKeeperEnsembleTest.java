@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.matriarch.conformance.Link;
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.Pulse;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
@@ -274,7 +275,7 @@ class ZooKeeperEnsembleTest {
     @Test
     void aProofHoldsAlthoughItsFollowerIsCutOffRightAfter() {
         // Else a moment in which the machine stands still calls an election.
-        try (Ensemble servers = Ensemble.startOnCables(3, "syncLimit=60")) {
+        try (Ensemble servers = Ensemble.startWithProxies(3, "syncLimit=60")) {
             int first = servers.leader();
             int follower = (first + 1) % servers.size();
             for (int round = 0; round < 3; round++) {
@@ -294,7 +295,7 @@ class ZooKeeperEnsembleTest {
      */
     @Test
     void aProofDoesNotCountWhatAFollowerHeardWhileItsLeaderWasFrozen() throws Exception {
-        try (Ensemble servers = Ensemble.startOnCables(3, "syncLimit=60")) {
+        try (Ensemble servers = Ensemble.startWithProxies(3, "syncLimit=60")) {
             int first = servers.leader();
             int follower = (first + 1) % servers.size();
             int third = (first + 2) % servers.size();
@@ -309,7 +310,7 @@ class ZooKeeperEnsembleTest {
                 CompletableFuture<Optional<Lease>> renewal =
                         CompletableFuture.supplyAsync(() -> proof(holder));
                 pass(300);
-                servers.silence(follower, first);
+                servers.dropRequests(follower, first);
                 servers.thaw(first);
                 long valid = renewal.get().orElse(before).validUntil();
                 assertThat(valid - before.validUntil()).isNotNegative();
@@ -358,7 +359,7 @@ class ZooKeeperEnsembleTest {
         assertThatThrownBy(() -> renew(holder, Opening.within(0.7)))
                 .as("a proof from a server without a majority")
                 .isInstanceOf(DcsException.class);
-        servers.mend(follower);
+        servers.reconnect(follower);
         servers.awaitServing();
         assertThat(renew(holder, Opening.within(15)).isApplied()).isFalse();
         rival.purge(Opening.within(5));

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.peer.GoldenKeys;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsSettings;
 import java.time.Duration;

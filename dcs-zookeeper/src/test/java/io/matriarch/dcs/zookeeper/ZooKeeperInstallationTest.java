@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.backend.ResponseTime;
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.EntryKind;

@@ -3,6 +3,7 @@ package io.matriarch.dcs.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.LeaseExpiry;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.Dcs;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;

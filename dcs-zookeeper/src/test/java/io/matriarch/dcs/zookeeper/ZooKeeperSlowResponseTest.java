@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.proxy.FaultProxy;
+import io.matriarch.servers.Ensemble;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;

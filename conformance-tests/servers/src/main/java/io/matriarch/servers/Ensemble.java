@@ -1,4 +1,4 @@
-package io.matriarch.dcs.zookeeper;
+package io.matriarch.servers;
 
 import io.matriarch.conformance.ThreeServersConformance;
 import io.matriarch.conformance.proxy.FaultProxy;
@@ -25,26 +25,26 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /**
- * Real ZooKeeper servers on loopback, in a scratch directory, each a process of its own that runs
- * the jar of this class path, and that a test can kill, freeze, thaw and start again. Ends them all
- * when it is closed.
+ * One or more ZooKeeper servers on loopback. Starting waits until all serve clients.
+ *
+ * <p>The servers run on the jars of the test's class path, which must have ZooKeeper, metrics-core
+ * and snappy-java. Settings are lines of {@code zoo.cfg}, and override the fixture's own.
  */
-final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(90);
-    static final int TICK_MILLIS = 200;
-
+public final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String HOST = "127.0.0.1";
 
     private final ServerProcesses processes = new ServerProcesses("zookeeper", this::command);
     private final int servers;
     private final List<String> settings;
 
-    /** Whether clients need TLS; the port without it serves the words of four letters only. */
+    /** Whether clients use TLS. The fixture still sends four-letter commands to the plain port. */
     private final boolean tls;
 
-    /** Between two servers, by who calls and who is called; empty if they call directly. */
-    private final Map<List<Integer>, FaultProxy> cables = new HashMap<>();
+    /** The key is the connecting server and its target. Empty if they connect directly. */
+    private final Map<List<Integer>, FaultProxy> proxies = new HashMap<>();
 
+    /** The client ports, then a quorum and an election port for each server, then the TLS ports. */
     private final List<Integer> ports;
 
     private Ensemble(int servers, List<String> settings, boolean tls) {
@@ -54,33 +54,32 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
         this.ports = LoopbackPorts.free(4 * servers);
     }
 
-    /** Starts servers and waits until they serve clients. */
-    static Ensemble start(int servers, String... settings) {
+    public static Ensemble start(int servers, String... settings) {
         return start(servers, Arrays.asList(settings), false, false);
     }
 
-    /** Servers that can be cut off from each other. */
-    static Ensemble startOnCables(int servers, String... settings) {
+    /** Starts servers that reach the quorum ports of the others through proxies. */
+    public static Ensemble startWithProxies(int servers, String... settings) {
         return start(servers, Arrays.asList(settings), false, true);
     }
 
-    /** One server that wants client certificates. */
-    static Ensemble startTls(LoopbackCertificates made) {
-        return startTls(made, "0.0.0.0");
+    /** Starts one server that requires client certificates. */
+    public static Ensemble startTls(LoopbackCertificates certificates) {
+        return startTls(certificates, "0.0.0.0");
     }
 
     /** As {@link #startTls(LoopbackCertificates)}, with TLS only on this address. */
-    static Ensemble startTls(LoopbackCertificates made, String address) {
+    public static Ensemble startTls(LoopbackCertificates certificates, String address) {
         String password = "sealed";
         return start(
                 1,
                 List.of(
                         "secureClientPortAddress=" + address,
                         "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
-                        "ssl.keyStore.location=" + made.serverStore(password),
+                        "ssl.keyStore.location=" + certificates.serverStore(password),
                         "ssl.keyStore.password=" + password,
                         "ssl.keyStore.type=PKCS12",
-                        "ssl.trustStore.location=" + made.authority(),
+                        "ssl.trustStore.location=" + certificates.authority(),
                         "ssl.trustStore.type=PEM",
                         "ssl.clientHostnameVerification=false",
                         "ssl.clientAuth=need"),
@@ -89,43 +88,43 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
     }
 
     private static Ensemble start(
-            int servers, List<String> settings, boolean tls, boolean onCables) {
+            int servers, List<String> settings, boolean tls, boolean withProxies) {
         Ensemble ensemble = new Ensemble(servers, settings, tls);
-        if (onCables) {
-            ensemble.layCables();
+        if (withProxies) {
+            ensemble.startProxies();
         }
         ensemble.processes.begin(servers, ensemble::awaitServing);
         return ensemble;
     }
 
-    private void layCables() {
+    private void startProxies() {
         for (int from = 0; from < servers; from++) {
             for (int to = 0; to < servers; to++) {
                 if (from != to) {
-                    InetSocketAddress called = new InetSocketAddress(HOST, quorumPort(to));
-                    cables.put(List.of(from, to), FaultProxy.before(called));
+                    InetSocketAddress target = new InetSocketAddress(HOST, quorumPort(to));
+                    proxies.put(List.of(from, to), FaultProxy.before(target));
                 }
             }
         }
     }
 
-    /** Nothing passes any more between this server and those that lead, or might. */
-    void cutOff(int server) {
-        cablesOf(server).forEach(FaultProxy::blackHole);
+    /** Blocks all traffic between this server and the others, except for leader elections. */
+    public void cutOff(int server) {
+        proxiesOf(server).forEach(FaultProxy::blackHole);
     }
 
-    /** What a server sends to the one that it follows is lost; what that one sends arrives. */
-    void silence(int follower, int leader) {
-        cables.get(List.of(follower, leader)).dropRequests();
+    /** Drops what a follower sends to its leader. The other direction still works. */
+    public void dropRequests(int follower, int leader) {
+        proxies.get(List.of(follower, leader)).dropRequests();
     }
 
-    void mend(int server) {
-        cablesOf(server).forEach(FaultProxy::heal);
+    public void reconnect(int server) {
+        proxiesOf(server).forEach(FaultProxy::heal);
     }
 
-    private List<FaultProxy> cablesOf(int server) {
-        return cables.entrySet().stream()
-                .filter(cable -> cable.getKey().contains(server))
+    private List<FaultProxy> proxiesOf(int server) {
+        return proxies.entrySet().stream()
+                .filter(proxy -> proxy.getKey().contains(server))
                 .map(Map.Entry::getValue)
                 .toList();
     }
@@ -139,19 +138,19 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
         return processes.size();
     }
 
-    String hosts() {
+    public String hosts() {
         return IntStream.range(0, size()).mapToObj(this::host).collect(Collectors.joining(","));
     }
 
-    String host(int server) {
+    public String host(int server) {
         return HOST + ":" + ports.get(tls ? 3 * servers + server : server);
     }
 
-    List<Long> pids() {
+    public List<Long> pids() {
         return processes.pids();
     }
 
-    InetSocketAddress address(int server) {
+    public InetSocketAddress address(int server) {
         return new InetSocketAddress(HOST, ports.get(server));
     }
 
@@ -180,7 +179,7 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
         IntStream.range(0, size()).forEach(this::awaitServer);
     }
 
-    /** A follower of a frozen leader answers for a while as if nothing had happened. */
+    /** Waits for a leader first, because the follower of a frozen leader still responds. */
     @Override
     public void awaitServingWithout(int victim) {
         List<Integer> others =
@@ -188,17 +187,17 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
         processes.await(
                 others.get(0),
                 "an elected leader",
-                START,
+                TIMEOUT,
                 () -> others.stream().anyMatch(this::leads));
         others.forEach(this::awaitServer);
     }
 
-    void awaitServer(int server) {
-        processes.await(server, "a ZooKeeper that serves", START, () -> mode(server).isPresent());
+    private void awaitServer(int server) {
+        processes.await(server, "a ZooKeeper that serves", TIMEOUT, () -> mode(server).isPresent());
     }
 
-    /** standalone, leader or follower; empty if the server does not serve. */
-    Optional<String> mode(int server) {
+    /** Returns standalone, leader or follower, or nothing if the server does not serve clients. */
+    private Optional<String> mode(int server) {
         return ask(server, "srvr")
                 .lines()
                 .filter(line -> line.startsWith("Mode: "))
@@ -206,26 +205,26 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
                 .findFirst();
     }
 
-    /** What the servers' own library says of its version. */
-    String version() {
+    /** The version of the jar, such as {@code ZooKeeper 3.9.6}. */
+    public String version() {
         return "ZooKeeper " + org.apache.zookeeper.Version.getVersion();
     }
 
-    /** The server that leads; waits for one if they are just electing. */
-    int leader() {
-        return processes.awaitOne("an ensemble that is led", START, this::leads);
+    /** Returns the leader, and waits if an election is in progress. */
+    public int leader() {
+        return processes.awaitOne("an ensemble with a leader", TIMEOUT, this::leads);
     }
 
     private boolean leads(int server) {
         return mode(server).filter("leader"::equals).isPresent();
     }
 
-    /** Asks with one of ZooKeeper's words of four letters; empty if there is no answer. */
-    String ask(int server, String word) {
+    /** Sends a four-letter command. Returns an empty string if the server does not respond. */
+    public String ask(int server, String command) {
         try (Socket socket = new Socket()) {
             socket.connect(address(server), 500);
             socket.setSoTimeout(1_000);
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(command.getBytes(StandardCharsets.US_ASCII));
             socket.shutdownOutput();
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -234,12 +233,12 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
     }
 
     /** Repeats a four-letter command until a server responds, and returns the response. */
-    String askAny(String word) {
+    public String askAny(String command) {
         StringBuilder response = new StringBuilder();
         processes.awaitOne(
-                "a response to " + word,
-                START,
-                server -> !response.append(ask(server, word)).isEmpty());
+                "a response to " + command,
+                TIMEOUT,
+                server -> !response.append(ask(server, command)).isEmpty());
         return response.toString();
     }
 
@@ -265,7 +264,7 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
         List<String> lines =
                 new ArrayList<>(
                         List.of(
-                                "tickTime=" + TICK_MILLIS,
+                                "tickTime=200",
                                 "initLimit=25",
                                 "syncLimit=5",
                                 "maxSessionTimeout=60000",
@@ -275,8 +274,8 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
                                 "clientPortAddress=" + HOST));
         if (servers > 1) {
             for (int i = 0; i < servers; i++) {
-                FaultProxy cable = cables.get(List.of(server, i));
-                int quorum = cable == null ? quorumPort(i) : cable.address().getPort();
+                FaultProxy proxy = proxies.get(List.of(server, i));
+                int quorum = proxy == null ? quorumPort(i) : proxy.address().getPort();
                 int election = ports.get(servers + 2 * i + 1);
                 lines.add("server." + (i + 1) + "=" + HOST + ":" + quorum + ":" + election);
             }
@@ -288,16 +287,16 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
         return lines;
     }
 
-    /** All of the test's class path but what says how it logs. */
+    /** The jars of the test's class path, without Logback. */
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(place -> place.endsWith(".jar") && !place.contains("logback"))
+                .filter(entry -> entry.endsWith(".jar") && !entry.contains("logback"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
     @Override
     public void close() {
         processes.close();
-        cables.values().forEach(FaultProxy::close);
+        proxies.values().forEach(FaultProxy::close);
     }
 }
