@@ -15,6 +15,7 @@
     <module>spi</module>
     <module>conformance-tests</module>
     <module>conformance-tests/peer-keys</module>
+    <module>server-commands</module>
     <module>conformance-tests/servers</module>
     <module>dcs-library</module>
     <module>dcs-common</module>
@@ -96,6 +97,7 @@
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-containers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-peer-keys</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-server-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-test-servers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>

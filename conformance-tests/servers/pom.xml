@@ -13,6 +13,7 @@
   <name>Matriarch DCS servers for tests</name>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId></dependency>
+    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-server-commands</artifactId></dependency>
     <!-- Optional, because its Netty must not reach the tests of other backends. A module that starts ZooKeeper adds the jars. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

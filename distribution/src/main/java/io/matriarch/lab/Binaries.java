@@ -1,9 +1,11 @@
 package io.matriarch.lab;
 
 import io.matriarch.engine.model.PostgresFeature;
+import io.matriarch.servercommands.EtcdCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,22 +45,8 @@ public record Binaries(Path postgres, Optional<Path> etcd) {
      * @param peer the URL for other servers, of which there are none
      */
     public List<String> etcdCommand(Path data, String client, String peer) throws LabException {
-        return List.of(
-                etcdServer().toString(),
-                "--name",
-                "demo",
-                "--data-dir",
-                data.toString(),
-                "--listen-client-urls",
-                client,
-                "--advertise-client-urls",
-                client,
-                "--listen-peer-urls",
-                peer,
-                "--initial-advertise-peer-urls",
-                peer,
-                "--initial-cluster",
-                "demo=" + peer);
+        return new EtcdCommand("demo", data, client, Map.of("demo", peer))
+                .line(etcdServer().toString());
     }
 
     Path etcdServer() throws LabException {

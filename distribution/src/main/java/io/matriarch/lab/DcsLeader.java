@@ -19,7 +19,7 @@ final class DcsLeader {
         long since = System.nanoTime();
         while (true) {
             try {
-                return store instanceof EtcdCluster etcd ? etcd.leader() : raftLeader();
+                return store instanceof TlsEtcdStore etcd ? etcd.leader() : raftLeader();
             } catch (IOException e) {
                 if (System.nanoTime() - since > timeout.toNanos()) {
                     throw new LabException(store.title() + " is not healthy: " + e.getMessage(), e);

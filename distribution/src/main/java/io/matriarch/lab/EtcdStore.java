@@ -2,24 +2,16 @@ package io.matriarch.lab;
 
 import java.io.IOException;
 import java.net.URI;
-import java.util.List;
+import java.util.Map;
 
-/** One etcd beside the members. */
-final class EtcdStore implements LabStore {
+/** One etcd member without TLS. */
+final class EtcdStore extends SingleServerStore {
     private final Binaries binaries;
-    private final Children children;
-    private final Scratch scratch;
-    private final int port;
-    private final int peerPort;
-    private List<Process> servers = List.of();
+    private final String peerUrl = "http://127.0.0.1:" + Ports.free(1).get(0);
 
     EtcdStore(Binaries binaries, Children children, Scratch scratch) throws IOException {
+        super(children, scratch, "etcd.log");
         this.binaries = binaries;
-        this.children = children;
-        this.scratch = scratch;
-        List<Integer> ports = Ports.free(2);
-        this.port = ports.get(0);
-        this.peerPort = ports.get(1);
     }
 
     URI url() {
@@ -28,41 +20,18 @@ final class EtcdStore implements LabStore {
 
     @Override
     public void start() throws LabException {
-        String peer = "http://127.0.0.1:" + peerPort;
-        servers =
-                List.of(
-                        children.start(
-                                binaries.etcdCommand(scratch.file("etcd"), url().toString(), peer),
-                                scratch.file("etcd.log")));
+        launch(binaries.etcdCommand(scratch.file("etcd"), url().toString(), peerUrl), Map.of());
     }
 
+    /** With {@code use_proxies}, a member does not discover etcd's port and bypass its relay. */
     @Override
     public String section(LabMember member) {
-        return """
-               etcd3:
-                 hosts: 127.0.0.1:%d
-                 use_proxies: true
-               """
-                .formatted(member.storePort());
+        return super.section(member) + "  use_proxies: true\n";
     }
 
     @Override
-    public String sectionOfTool() {
-        return """
-               etcd3:
-                 hosts: 127.0.0.1:%d
-               """
-                .formatted(port);
-    }
-
-    @Override
-    public int portFor(String member) {
-        return port;
-    }
-
-    @Override
-    public List<Process> servers() {
-        return servers;
+    String sectionAt(int clientPort) {
+        return "etcd3:\n  hosts: 127.0.0.1:" + clientPort + "\n";
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class Lab implements AutoCloseable {
         this.launcher = scratch.readable(home).resolve("bin").resolve("matriarch");
         this.store =
                 tls && plan.store() == LabPlan.Store.ETCD3
-                        ? new EtcdCluster(binaries, children, scratch, plan.names())
+                        ? new TlsEtcdStore(binaries, children, scratch, plan.names())
                         : LabStore.of(plan, binaries, children, scratch, password);
     }
 

@@ -7,10 +7,12 @@ import io.matriarch.faults.Network;
 import io.matriarch.faults.NetworkCluster;
 import io.matriarch.faults.Product;
 import io.matriarch.lab.Peer;
+import io.matriarch.servercommands.EtcdCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,22 +70,17 @@ final class PatroniOnEtcd implements HaSoftware {
 
     @Override
     public Map<String, List<String>> services(String host, Path configuration) {
-        String members =
-                FaultyHosts.NAMES.stream()
-                        .map(name -> name + "=" + url(name, PEER_PORT))
-                        .collect(Collectors.joining(","));
+        Map<String, String> peers = new LinkedHashMap<>();
+        FaultyHosts.NAMES.forEach(name -> peers.put(name, url(name, PEER_PORT)));
+        Path data = hosts.disk(host).directory().resolve(raftDirectory());
         List<String> etcd =
-                List.of(
-                        "etcd",
-                        "--name=" + host,
-                        "--data-dir=" + hosts.disk(host).directory().resolve(raftDirectory()),
-                        "--listen-client-urls=" + url("0.0.0.0", NetworkCluster.ETCD),
-                        "--advertise-client-urls=" + url(host, NetworkCluster.ETCD),
-                        "--listen-peer-urls=" + url("0.0.0.0", PEER_PORT),
-                        "--initial-advertise-peer-urls=" + url(host, PEER_PORT),
-                        "--initial-cluster=" + members,
-                        // The default since etcd 3.5.
-                        "--pre-vote");
+                new EtcdCommand(host, data, url(host, NetworkCluster.ETCD), peers)
+                        .line(
+                                "etcd",
+                                "--listen-client-urls=" + url("0.0.0.0", NetworkCluster.ETCD),
+                                "--listen-peer-urls=" + url("0.0.0.0", PEER_PORT),
+                                // The default since etcd 3.5.
+                                "--pre-vote");
         return Map.of("etcd", etcd, Services.DAEMON, patroni.daemon(configuration));
     }
 

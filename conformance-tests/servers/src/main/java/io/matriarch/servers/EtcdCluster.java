@@ -4,6 +4,7 @@ import io.matriarch.conformance.ThreeServersConformance;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.conformance.server.ServerProcesses;
+import io.matriarch.servercommands.EtcdCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,7 +17,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
@@ -321,25 +324,18 @@ public final class EtcdCluster implements ThreeServersConformance.Servers, AutoC
         return new Etcdctl(url(member));
     }
 
-    /** If an option is repeated, etcd uses the last value. */
     private List<String> command(int member, Path home) {
+        Map<String, String> peers = new LinkedHashMap<>();
+        IntStream.range(0, size()).forEach(i -> peers.put("m" + i, peerUrl(i)));
+        EtcdCommand etcd = new EtcdCommand("m" + member, home.resolve("data"), url(member), peers);
         List<String> command = new ArrayList<>(members.get(member).prefix());
         command.addAll(
-                List.of(
+                etcd.line(
                         "etcd",
-                        "--name=m" + member,
-                        "--data-dir=" + home.resolve("data"),
-                        "--listen-client-urls=" + url(member),
-                        "--advertise-client-urls=" + url(member),
-                        "--listen-peer-urls=" + peerUrl(member),
-                        "--initial-advertise-peer-urls=" + peerUrl(member),
-                        "--initial-cluster=" + commaList(i -> "m" + i + "=" + peerUrl(i)),
-                        "--initial-cluster-token="
-                                + processes.directory().getFileName()
-                                + tokenSuffix,
                         "--heartbeat-interval=50",
                         "--election-timeout=500",
                         "--logger=zap"));
+        command.add("--initial-cluster-token=" + processes.directory().getFileName() + tokenSuffix);
         command.addAll(options);
         command.addAll(members.get(member).options());
         return command;

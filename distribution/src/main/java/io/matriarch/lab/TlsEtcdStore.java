@@ -1,6 +1,7 @@
 package io.matriarch.lab;
 
 import io.matriarch.cli.generate.ClusterConfigs;
+import io.matriarch.servercommands.EtcdCommand;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import java.util.stream.Collectors;
  * An etcd member for each cluster member. Clients and peers use mutual TLS with the certificates of
  * {@link GeneratedFiles}, which must exist before the start.
  */
-final class EtcdCluster implements LabStore {
+final class TlsEtcdStore implements LabStore {
     private static final String HOST = "127.0.0.1:";
 
     private record Listeners(int client, int peer, int metrics) {}
@@ -25,7 +26,7 @@ final class EtcdCluster implements LabStore {
     private final Map<String, Listeners> ports = new LinkedHashMap<>();
     private final Map<String, Process> servers = new LinkedHashMap<>();
 
-    EtcdCluster(Binaries binaries, Children children, Scratch scratch, List<String> members)
+    TlsEtcdStore(Binaries binaries, Children children, Scratch scratch, List<String> members)
             throws IOException {
         this.binaries = binaries;
         this.children = children;
@@ -46,21 +47,14 @@ final class EtcdCluster implements LabStore {
     @Override
     public void startServerOn(String member) throws LabException {
         Listeners own = ports.get(member);
-        String peers =
-                ports.keySet().stream()
-                        .map(name -> name + "=" + https(ports.get(name).peer()))
-                        .collect(Collectors.joining(","));
+        Map<String, String> peers = new LinkedHashMap<>();
+        ports.forEach((name, listeners) -> peers.put(name, https(listeners.peer())));
+        EtcdCommand etcd =
+                new EtcdCommand(member, scratch.file("etcd-" + member), https(own.client()), peers);
         List<String> command =
-                List.of(
+                etcd.line(
                         binaries.etcdServer().toString(),
-                        "--name=" + member,
-                        "--data-dir=" + scratch.file("etcd-" + member),
-                        "--listen-client-urls=" + https(own.client()),
-                        "--advertise-client-urls=" + https(own.client()),
-                        "--listen-peer-urls=" + https(own.peer()),
-                        "--initial-advertise-peer-urls=" + https(own.peer()),
                         "--listen-metrics-urls=http://" + HOST + own.metrics(),
-                        "--initial-cluster=" + peers,
                         "--client-cert-auth",
                         "--trusted-ca-file=" + caFile(),
                         "--cert-file=" + pemOf(member),
