@@ -1,9 +1,10 @@
 package io.matriarch.servers;
 
 import io.matriarch.conformance.server.LoopbackPorts;
-import io.matriarch.conformance.server.Programs;
 import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servercommands.ConsulCommand;
+import io.matriarch.servercommands.ConsulCommand.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,18 +32,10 @@ public final class ConsulServers implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** The first minor version that has the {@code tls} block and the port {@code grpc_tls}. */
-    private static final int TLS_BLOCK_SINCE = 14;
-
     private static final Pattern VOTER = Pattern.compile("\"Voter\":\\s*true");
-    private static final Pattern VERSION = Pattern.compile("Consul v(\\d+\\.(\\d+)\\S*)");
-
-    private record Ports(int http, int server, int serf) {}
 
     private final ServerProcesses processes = new ServerProcesses("consul", this::command);
-    private final Path program;
-    private final String version;
-    private final boolean hasTlsBlock;
+    private final ConsulCommand consul;
     private final int servers;
     private final String settings;
     private final String token;
@@ -59,23 +51,22 @@ public final class ConsulServers implements AutoCloseable {
             String settings,
             String token,
             Optional<LoopbackCertificates> certificates) {
-        Matcher printed = VERSION.matcher(Programs.run(List.of(program.toString(), "version")));
-        if (!printed.find()) {
-            throw new IllegalStateException("could not read the version of " + program);
+        try {
+            this.consul = ConsulCommand.of(program);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        this.program = program;
-        this.version = printed.group(1);
-        this.hasTlsBlock = Integer.parseInt(printed.group(2)) >= TLS_BLOCK_SINCE;
         this.servers = servers;
         this.settings = settings;
         this.token = token;
         this.certificates = certificates;
         int agents = servers == 1 ? 1 : servers + 1;
         List<Integer> free = LoopbackPorts.free(3 * agents + 1);
-        for (int i = 0; i < agents; i++) {
-            ports.add(new Ports(free.get(3 * i), free.get(3 * i + 1), free.get(3 * i + 2)));
-        }
         this.tlsPort = free.get(3 * agents);
+        int https = certificates.isPresent() ? tlsPort : -1;
+        for (int i = 0; i < 3 * agents; i += 3) {
+            ports.add(new Ports(free.get(i), free.get(i + 1), free.get(i + 2), https, -1));
+        }
     }
 
     public static ConsulServers start(ConsulBinary binary, int servers) {
@@ -118,65 +109,46 @@ public final class ConsulServers implements AutoCloseable {
             String settings,
             String token,
             Optional<LoopbackCertificates> certificates) {
-        ConsulServers consul =
+        ConsulServers cluster =
                 new ConsulServers(binary.require(), servers, settings, token, certificates);
-        consul.processes.begin(consul.size(), consul::awaitServing);
-        return consul;
+        cluster.processes.begin(cluster.size(), cluster::awaitServing);
+        return cluster;
     }
 
     private List<String> command(int agent, Path home) throws IOException {
-        Path file = home.resolve("configuration.json");
-        Files.writeString(file, configuration(agent, home));
-        return List.of(program.toString(), "agent", "-config-file", file.toString());
+        Path data = home.resolve("data");
+        int expected = agent < servers ? servers : 0;
+        String json =
+                consul.configuration(
+                        "server" + agent, data, ports.get(agent), expected, allSettings());
+        return consul.line(Files.writeString(home.resolve("configuration.json"), json));
     }
 
     /** A low {@code session_ttl_min} lets leases expire within seconds. */
-    private String configuration(int agent, Path home) {
-        Ports own = ports.get(agent);
+    private String allSettings() {
         String peers =
                 ports.stream()
                         .map(each -> "\"127.0.0.1:" + each.serf() + "\"")
                         .collect(Collectors.joining(","));
-        return """
-                {%s, "node_name": "server%d",
-                 "datacenter": "dc1", "data_dir": "%s", "bind_addr": "127.0.0.1",
-                 "client_addr": "127.0.0.1", "retry_join": [%s], "retry_interval": "1s",
-                 "ports": {"http": %d, "server": %d, "serf_lan": %d, "serf_wan": -1, "dns": -1,
-                           "grpc": -1%s%s},
-                 %s %s "performance": {"raft_multiplier": 1},
-                 "disable_update_check": true, "log_level": "warn"%s}
-                """
-                .formatted(
-                        agent < servers
-                                ? "\"server\": true, \"bootstrap_expect\": " + servers
-                                : "\"server\": false",
-                        agent,
-                        home.resolve("data"),
-                        servers == 1 ? "" : peers,
-                        own.http(),
-                        own.server(),
-                        own.serf(),
-                        hasTlsBlock ? ", \"grpc_tls\": -1" : "",
-                        certificates.isPresent() ? ", \"https\": " + tlsPort : "",
-                        certificates.map(this::tlsSettings).orElse(""),
-                        settings.contains("session_ttl_min")
-                                ? ""
-                                : "\"session_ttl_min\": \"500ms\",",
-                        settings);
+        return ", \"retry_join\": [%s], \"retry_interval\": \"1s\""
+                        .formatted(servers == 1 ? "" : peers)
+                + certificates.map(this::tlsSettings).orElse("")
+                + (settings.contains("session_ttl_min") ? "" : ", \"session_ttl_min\": \"500ms\"")
+                + settings;
     }
 
     private String tlsSettings(LoopbackCertificates files) {
         String paths =
                 "\"ca_file\": \"%s\", \"cert_file\": \"%s\", \"key_file\": \"%s\","
                         .formatted(files.authority(), files.server(), files.serverKey());
-        return hasTlsBlock
-                ? "\"tls\": {\"https\": {" + paths + " \"verify_incoming\": true}},"
-                : paths + " \"verify_incoming_https\": true,";
+        return consul.hasTlsBlock()
+                ? ", \"tls\": {\"https\": {" + paths + " \"verify_incoming\": true}}"
+                : ", " + paths + " \"verify_incoming_https\": true";
     }
 
     /** Such as {@code Consul 1.7.3}. */
     public String version() {
-        return "Consul " + version;
+        return "Consul " + consul.version();
     }
 
     /** The number of agents, including the client agent. */
