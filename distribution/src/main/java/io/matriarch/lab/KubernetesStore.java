@@ -13,26 +13,20 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * An API server on an etcd of its own beside the members. Nothing else of Kubernetes runs, so the
  * lab makes the members' Pods itself.
  */
-final class KubernetesStore implements LabStore {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+final class KubernetesStore extends SingleServerStore {
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
-    private final Binaries binaries;
-    private final Children children;
-    private final Scratch scratch;
+    private final EtcdStore etcd;
     private final Path program;
     private final String token;
     private final List<String> members;
-    private final int port;
-    private final int etcdPort;
-    private final int etcdPeerPort;
-    private List<Process> servers = List.of();
 
     KubernetesStore(
             Binaries binaries,
@@ -41,17 +35,12 @@ final class KubernetesStore implements LabStore {
             String token,
             List<String> members)
             throws IOException, LabException {
-        this.binaries = binaries;
-        this.children = children;
-        this.scratch = scratch;
+        super(children, scratch, "apiserver.log");
+        this.etcd = new EtcdStore(binaries, children, scratch);
         this.program =
                 scratch.readableFile(Installed.program("kube-apiserver", "dev/kube-apiserver"));
         this.token = token;
         this.members = members;
-        List<Integer> ports = Ports.free(3);
-        this.port = ports.get(0);
-        this.etcdPort = ports.get(1);
-        this.etcdPeerPort = ports.get(2);
         scratch.write("tokens.csv", token + ",demo,1,\"system:masters\"\n", "rw-------");
         scratch.write("accounts.key", accountKey(), "rw-------");
         scratch.write("ctl.kubeconfig", kubeconfig(port), "rw-------");
@@ -73,16 +62,14 @@ final class KubernetesStore implements LabStore {
 
     @Override
     public void start() throws LabException {
-        String client = "http://127.0.0.1:" + etcdPort;
-        String peer = "http://127.0.0.1:" + etcdPeerPort;
-        Process etcd =
-                children.start(
-                        binaries.etcdCommand(scratch.file("etcd"), client, peer),
-                        scratch.file("etcd.log"));
-        Process api = children.start(apiServer(client), scratch.file("apiserver.log"));
-        servers = List.of(api, etcd);
+        etcd.start();
+        launch(apiServer(), Map.of());
         try {
-            awaitReady(api);
+            if (awaitReady(this::isReady, START_TIMEOUT).isPresent()) {
+                throw new LabException(
+                        "the API server did not become ready; end of its log:\n"
+                                + scratch.tail("apiserver.log", 10));
+            }
             makePods();
         } catch (IOException e) {
             throw new LabException("could not use the API server: " + e.getMessage(), e);
@@ -92,10 +79,10 @@ final class KubernetesStore implements LabStore {
         }
     }
 
-    private List<String> apiServer(String etcd) {
+    private List<String> apiServer() {
         return List.of(
                 program.toString(),
-                "--etcd-servers=" + etcd,
+                "--etcd-servers=" + etcd.url(),
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
                 "--secure-port=" + port,
@@ -110,25 +97,8 @@ final class KubernetesStore implements LabStore {
                 "--endpoint-reconciler-type=none");
     }
 
-    private void awaitReady(Process api) throws LabException, InterruptedException {
-        long until = System.nanoTime() + PATIENCE.toNanos();
-        while (!isReady()) {
-            if (!api.isAlive() || System.nanoTime() - until > 0) {
-                throw new LabException(
-                        "the API server did not become ready; end of its log:\n"
-                                + scratch.tail("apiserver.log", 10));
-            }
-            // Another process is being watched: there is nothing to be told by.
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
-    }
-
-    private boolean isReady() throws InterruptedException {
-        try {
-            return Files.exists(certificate()) && ask("GET", "/readyz", "").statusCode() == 200;
-        } catch (IOException e) {
-            return false; // not yet
-        }
+    private boolean isReady() throws IOException, InterruptedException {
+        return Files.exists(certificate()) && ask("GET", "/readyz", "").statusCode() == 200;
     }
 
     /** Those that are there already are left as they are. */
@@ -192,13 +162,9 @@ final class KubernetesStore implements LabStore {
                 .formatted(serverPort, certificate(), token);
     }
 
+    /** The port is in the kubeconfig file. */
     @Override
-    public String section(LabMember member) {
-        return sectionOfTool();
-    }
-
-    @Override
-    public String sectionOfTool() {
+    String sectionAt(int clientPort) {
         return """
                kubernetes:
                  namespace: default
@@ -222,13 +188,8 @@ final class KubernetesStore implements LabStore {
     }
 
     @Override
-    public int portFor(String member) {
-        return port;
-    }
-
-    @Override
     public List<Process> servers() {
-        return servers;
+        return Stream.concat(super.servers().stream(), etcd.servers().stream()).toList();
     }
 
     @Override

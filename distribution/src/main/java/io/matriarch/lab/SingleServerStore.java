@@ -1,11 +1,18 @@
 package io.matriarch.lab;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** A DCS with one server on loopback, which all members use. */
 abstract class SingleServerStore implements LabStore {
+    interface ReadinessCheck {
+        boolean passes() throws IOException, InterruptedException;
+    }
+
     final Scratch scratch;
 
     /** The port for clients. */
@@ -27,6 +34,28 @@ abstract class SingleServerStore implements LabStore {
     /** Starts the server, and does not wait for it. */
     final void launch(List<String> command, Map<String, String> environment) throws LabException {
         servers = List.of(children.start(command, scratch.file(log), environment));
+    }
+
+    /**
+     * Waits until the server is ready, has exited, or the timeout has expired.
+     *
+     * @return why the server is not ready, or nothing if it is
+     */
+    final Optional<String> awaitReady(ReadinessCheck check, Duration timeout)
+            throws InterruptedException {
+        long start = System.nanoTime();
+        String reason = "it does not serve requests";
+        while (servers.get(0).isAlive() && System.nanoTime() - start < timeout.toNanos()) {
+            try {
+                if (check.passes()) {
+                    return Optional.empty();
+                }
+            } catch (IOException e) {
+                reason = e.toString();
+            }
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+        return Optional.of(reason);
     }
 
     @Override
