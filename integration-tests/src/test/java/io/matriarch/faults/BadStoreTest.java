@@ -3,10 +3,14 @@ package io.matriarch.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servers.ConsulBinary;
+import io.matriarch.servers.ConsulServers;
+import io.matriarch.servers.EtcdCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
@@ -146,16 +150,18 @@ class BadStoreTest {
     void badCertificate() throws Exception {
         Path folder = Files.createDirectory(bench.scratch().file("tls"));
         LoopbackCertificates made = new LoopbackCertificates(folder);
-        try (SecuredServer etcd = SecuredServer.etcd(made)) {
+        List<String> tls =
+                List.of("--cert-file=" + made.server(), "--key-file=" + made.serverKey());
+        try (EtcdCluster etcd = EtcdCluster.startTls(1, tls)) {
             refused(
                     bench.yaml(
                             """
                             etcd3:
-                              hosts: 127.0.0.1:%d
+                              hosts: %s
                               protocol: https
                               cacert: %s
                             """
-                                    .formatted(etcd.port(), made.otherAuthority())),
+                                    .formatted(etcd.hosts(), made.otherAuthority())),
                     "could not establish a TLS connection to etcd",
                     "check protocol, cacert, cert and key");
         }
@@ -165,12 +171,12 @@ class BadStoreTest {
     @DisplayName("a token that the store does not know")
     void wrongToken() throws Exception {
         String token = "11111111-2222-3333-4444-555555555555";
-        try (SecuredServer consul = SecuredServer.consul()) {
+        try (ConsulServers consul = ConsulServers.startWithAcls(ConsulBinary.newest())) {
             Daemon daemon =
                     bench.run(
                             bench.yaml(
-                                    "consul: {host: '127.0.0.1:%d', token: %s}\n"
-                                            .formatted(consul.port(), token)));
+                                    "consul: {host: '%s', token: %s}\n"
+                                            .formatted(consul.host(0), token)));
             ended(daemon, "access denied by Consul", "check consul.token");
             assertThat(daemon.text()).doesNotContain(token);
         }
