@@ -99,10 +99,16 @@ final class LivenessCheck implements Observer {
         if (cluster.servingPrimary().isEmpty() && operator.needsBackup()) {
             return false;
         }
-        if (!awaitPrimary()) {
+        if (!awaitPrimary() || world.isSetBack() && !hasPrimaryAfterNextCycle()) {
             callOperator("P1", true);
         }
         return true;
+    }
+
+    /** A restored DCS can name a deposed primary, which finds that out in its next cycle. */
+    private boolean hasPrimaryAfterNextCycle() {
+        world.runFor(Duration.ofSeconds(2L * timing.longestLoopWait(cluster)));
+        return awaitPrimary();
     }
 
     private boolean hasKeptItsDataSince(long time) {
