@@ -86,6 +86,7 @@ class DecisionLogTest {
     @Test
     void noWarningDuringABootstrapOrInMaintenanceModeOrWithALeader() {
         assertThat(warnings(9, withoutData().initialize(Optional.of("")))).isEmpty();
+        assertThat(warnings(9, member().local(Situations.empty()).others("starting"))).isEmpty();
         assertThat(warnings(9, member().standby(1000).paused())).isEmpty();
         assertThat(warnings(9, member().standby(1000).tagged("nofailover", true).ledBy("b")))
                 .isEmpty();

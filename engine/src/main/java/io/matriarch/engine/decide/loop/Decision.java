@@ -64,7 +64,7 @@ public record Decision(
 
     /**
      * This member cannot use its data directory. Or the cluster has had no leader for longer than a
-     * failover takes, and this member can do nothing about that. Another member's bootstrap and
+     * failover takes, and this member can do nothing about that. Another member's start and
      * maintenance mode are no such wait.
      */
     public boolean waitsForOperator(Situation observed) {
@@ -77,9 +77,8 @@ public record Decision(
                     && effects.isEmpty()
                     && DataDirectoryChecks.hasLostData(s);
         }
-        boolean bootstrapping = s.cluster().initialize().equals(Optional.of(""));
         return state == HaState.WITHOUT_DATA
-                ? effects.isEmpty() && !bootstrapping
+                ? effects.isEmpty() && !WithoutData.awaitsOtherMember(s)
                 : reasons.stream().anyMatch(Reason::needsOperator);
     }
 

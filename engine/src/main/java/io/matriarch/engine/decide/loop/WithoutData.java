@@ -16,15 +16,25 @@ import io.matriarch.engine.decide.rules.Upstreams;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.Upstream;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The data directory is empty (409 to 417), damaged (420, 421) or from another cluster. */
 final class WithoutData {
 
     private static final String WAITING = "waiting for leader to bootstrap";
+
+    private static final Set<String> STARTING_OR_RUNNING =
+            Set.of(
+                    MemberState.INITDB.text(),
+                    MemberState.CUSTOM_BOOTSTRAP.text(),
+                    MemberState.STARTING_AFTER_CUSTOM_BOOTSTRAP.text(),
+                    MemberState.STARTING.text(),
+                    MemberState.RUNNING.text());
 
     // spotless:off
     static final List<Rule> RULES = List.of(
@@ -60,6 +70,15 @@ final class WithoutData {
     // spotless:on
 
     private WithoutData() {}
+
+    /** Another member is creating the cluster, or runs its database and reports its own wait. */
+    static boolean awaitsOtherMember(Situation s) {
+        return s.cluster().initialize().equals(Optional.of(""))
+                || s.cluster().systemId().isPresent()
+                        && s.cluster().members().values().stream()
+                                .filter(member -> !member.name().equals(s.me().name()))
+                                .anyMatch(member -> STARTING_OR_RUNNING.contains(member.state()));
+    }
 
     private static boolean mayBootstrap(Situation s) {
         return s.hasEmptyDirectory()
@@ -107,7 +126,7 @@ final class WithoutData {
                 .isPresent()) {
             return ": the /sync key lists this member, and the new leader has not updated that key yet";
         }
-        if (s.cluster().systemId().isPresent() && Vacancy.isOverdue(s)) {
+        if (s.cluster().systemId().isPresent() && Vacancy.isOverdue(s) && !awaitsOtherMember(s)) {
             return ": the DCS has a cluster, but no leader. Start a member that has data, or restore a backup. To start over with an empty cluster, stop all daemons and run: matriarchctl remove "
                     + s.me().scope();
         }

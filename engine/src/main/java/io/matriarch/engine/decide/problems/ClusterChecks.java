@@ -262,7 +262,11 @@ final class ClusterChecks {
             names.add(s.me().name());
         }
         s.peers().keySet().stream().filter(this::runsAsPrimary).forEach(names::add);
-        facts.unregisteredServers().keySet().stream().filter(this::stillWrites).forEach(names::add);
+        facts.unregisteredServers().keySet().stream()
+                .filter(this::stillWrites)
+                // After a rename, the key of the former name has this member's address.
+                .filter(name -> !s.member(name).connUrl().equals(Optional.of(s.me().connUrl())))
+                .forEach(names::add);
         return List.copyOf(names);
     }
 

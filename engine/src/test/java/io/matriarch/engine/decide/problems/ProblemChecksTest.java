@@ -886,6 +886,23 @@ class ProblemChecksTest {
     }
 
     @Test
+    void aRenamedPrimaryDoesNotCountItselfTwice() {
+        Incident incident =
+                onPrimary()
+                        .where(
+                                s ->
+                                        s.ledBy("b")
+                                                .key("b", "a", "id-b", Optional.empty())
+                                                .silentPeer("b"))
+                        .unregisteredServer("b", ServerState.PRIMARY)
+                        .leaderServer(ServerState.PRIMARY);
+
+        assertThat(incident.after(A_WHILE))
+                .extracting(Problem::code)
+                .doesNotContain("multiple_primaries");
+    }
+
+    @Test
     void blockedReplayReplacesTheAdviceForAStandbyThatDoesNotStream() {
         Incident standby = onReplica().where(Situations::disconnected);
         assertThat(standby.after(Duration.ofMinutes(1)))
