@@ -37,6 +37,10 @@ final class Elections implements Observer {
     private final Map<Node, Long> restApiBlockedAt = new HashMap<>();
     private final Map<Node, Long> fetchingSince = new HashMap<>();
     private final Map<Node, Set<Node>> silentAtPromotion = new HashMap<>();
+
+    /** When each promotion since the last new primary began. */
+    private final Map<Node, Long> promotionBeganAt = new HashMap<>();
+
     private final Set<Node> forced = new HashSet<>();
     private final RecoveringLeader recovering;
     private final Map<Node, Map<Node, WalEnd>> leaderAtElection = new HashMap<>();
@@ -173,6 +177,7 @@ final class Elections implements Observer {
         if (action instanceof PostgresAction.FetchWal) {
             fetchingSince.putIfAbsent(node, world.nanos());
         } else if (action instanceof PostgresAction.Promote) {
+            promotionBeganAt.put(node, world.nanos());
             unknownAtPromotion.put(
                     node,
                     unknownAtElection.getOrDefault(node, Set.of()).stream()
@@ -199,6 +204,7 @@ final class Elections implements Observer {
         silentAtPromotion.remove(primary);
         unknownAtElection.remove(primary);
         unknownAtPromotion.remove(primary);
+        promotionBeganAt.clear();
         fetchingSince.clear();
         forced.removeIf(node -> !node.server().isBeingPromoted());
     }
@@ -274,5 +280,15 @@ final class Elections implements Observer {
                                                 || responds(winner, node) && !silent.contains(node))
                         .filter(node -> !node.lostDiskSince(time))
                         .noneMatch(node -> readBeforeRollback.getOrDefault(node, NEVER) >= time);
+    }
+
+    /**
+     * The same for an earlier winner whose promotion did not finish. Its term has abandoned the
+     * timelines that it could not know, and later elections follow that term.
+     */
+    boolean wasRollbackUndetectableEarlier(Node winner, long time) {
+        return promotionBeganAt.entrySet().stream()
+                .filter(began -> began.getKey() != winner && began.getValue() > rolledBackAt)
+                .anyMatch(began -> isRollbackUndetectable(began.getKey(), time));
     }
 }

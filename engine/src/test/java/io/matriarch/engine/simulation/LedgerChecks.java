@@ -142,7 +142,7 @@ final class LedgerChecks implements Observer, World.Watcher {
     private void judge(Node primary, boolean last) {
         WalEnd wal = WalEnd.of(primary.server());
         Set<Assumption> used = EnumSet.noneOf(Assumption.class);
-        boolean deposed = !last && unfenced.isDeposedInMaintenance(primary);
+        boolean deposed = !last && unfenced.isDeposed(primary);
         for (Batch batch : ledger.batches()) {
             batch.missingIn(wal)
                     .map(kept -> new Loss(primary, batch, kept))
@@ -170,13 +170,13 @@ final class LedgerChecks implements Observer, World.Watcher {
     /** A deposed primary that hangs has written nothing beside its successor. */
     private boolean isDeposedOrHung(Loss loss) {
         return exemptions.splitBrainOf(loss).isPresent()
-                || isDeposedInMaintenance(loss)
+                || isDeposed(loss)
                 || !loss.primary().server().takesWrites();
     }
 
-    /** The operator can restart such a primary, which begins a new session but replaces nothing. */
-    private boolean isDeposedInMaintenance(Loss loss) {
-        return unfenced.isDeposedInMaintenance(loss.primary())
+    /** Such a primary can restart, which begins a new session but replaces nothing. */
+    private boolean isDeposed(Loss loss) {
+        return unfenced.isDeposed(loss.primary())
                 && loss.primary().server().timeline().number() < loss.batch().branch.number();
     }
 

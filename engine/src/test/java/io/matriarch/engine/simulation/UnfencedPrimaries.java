@@ -44,9 +44,20 @@ final class UnfencedPrimaries implements Observer {
         return Optional.ofNullable(reasons.get(node));
     }
 
-    /** This lasts until the server stops, also if it renews a restored leader key before that. */
-    boolean isDeposedInMaintenance(Node node) {
-        return deposed.contains(node);
+    /**
+     * The primary runs beside a later timeline, because its machine has just thawed, or because of
+     * maintenance mode. The latter lasts until the server stops, also if it renews a restored
+     * leader key before that.
+     */
+    boolean isDeposed(Node node) {
+        return deposed.contains(node)
+                || reason(node).equals(Optional.of(Assumption.FROZEN_MACHINE))
+                        && isBehindAnotherTimeline(node.server());
+    }
+
+    private boolean isBehindAnotherTimeline(Server server) {
+        return cluster.nodes().stream()
+                .anyMatch(other -> other.server().timeline().number() > server.timeline().number());
     }
 
     @Override
@@ -115,11 +126,7 @@ final class UnfencedPrimaries implements Observer {
             } else if (server.isOrWasPrimary() || server.isBeingPromoted()) {
                 if (!node.guardian().isArmed() && wasLastToldToPause(node)) {
                     reasons.put(node, Assumption.MAINTENANCE_MODE);
-                    if (cluster.nodes().stream()
-                            .anyMatch(
-                                    other ->
-                                            other.server().timeline().number()
-                                                    > server.timeline().number())) {
+                    if (isBehindAnotherTimeline(server)) {
                         deposed.add(node);
                     }
                 } else if (!node.guardian().isInstalled() && !node.isDaemonRunning()) {
