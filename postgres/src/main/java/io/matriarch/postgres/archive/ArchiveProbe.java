@@ -1,7 +1,7 @@
 package io.matriarch.postgres.archive;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public record ArchiveProbe(ProgramRunner programs, String command, int lastNotFo
                                                     || !HistoryFile.parse(text).isEmpty())
                     : Optional.empty();
         } finally {
-            DataDirectory.deleteTree(directory);
+            FileTrees.delete(directory);
         }
     }
 

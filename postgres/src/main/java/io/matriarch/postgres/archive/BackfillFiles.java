@@ -1,7 +1,7 @@
 package io.matriarch.postgres.archive;
 
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.ArchiveHold;
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
@@ -109,7 +109,7 @@ public final class BackfillFiles {
     }
 
     void unlinkSegments() throws IOException {
-        DataDirectory.deleteTree(links());
+        FileTrees.delete(links());
     }
 
     /** A full disk would stop the primary, which is worse than a gap in the archive. */
@@ -130,6 +130,6 @@ public final class BackfillFiles {
     }
 
     void remove() throws IOException {
-        DataDirectory.deleteTree(wal().resolve(DIRECTORY));
+        FileTrees.delete(wal().resolve(DIRECTORY));
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class ScratchPostmaster {
                     .forEach(setting -> words.addAll(List.of("-c", setting)));
             return installation.runTool("postgres", words);
         } finally {
-            DataDirectory.deleteTree(scratch);
+            FileTrees.delete(scratch);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.matriarch.postgres.procedure;
 
-import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -37,7 +37,7 @@ public final class OperatorFiles {
     public static void replace(Path from, Path to, Set<String> except) throws IOException {
         for (Path entry : FileTree.entries(to)) {
             if (!belongsToServer(entry) && !except.contains(FileTree.name(entry))) {
-                DataDirectory.deleteTree(entry);
+                FileTrees.delete(entry);
             }
         }
         for (Path entry : FileTree.entries(from)) {

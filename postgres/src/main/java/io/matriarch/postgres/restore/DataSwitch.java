@@ -2,6 +2,7 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.restore.DataSet;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.MountPoints;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
@@ -242,7 +243,7 @@ record DataSwitch(RestoreDirectory directory) {
             if (RestoreDirectory.homeOf(target(link), DataSet.RESTORED).isEmpty()
                     && !used.contains(new DataDirectory(link).realPath())) {
                 for (Path entry : contents(copy, link, target(link))) {
-                    DataDirectory.deleteTree(entry);
+                    FileTrees.delete(entry);
                 }
             }
         }
@@ -281,7 +282,7 @@ record DataSwitch(RestoreDirectory directory) {
         homes.add(directory.data());
         allowTablespaceChanges(directory.aside(set), true);
         for (Path home : homes) {
-            DataDirectory.deleteTree(RestoreDirectory.aside(home, set));
+            FileTrees.delete(RestoreDirectory.aside(home, set));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.matriarch.postgres.restore;
 
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.procedure.FileTree;
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ record RecoveryGate(RestoreDirectory directory) {
      * @param switchpoints see {@link SideTimelines#abandonedSegments}
      */
     String reset(String command, List<String> switchpoints) throws IOException {
-        DataDirectory.deleteTree(file(""));
+        FileTrees.delete(file(""));
         Files.createDirectories(file("hold"));
         Files.write(file("switchpoints"), switchpoints);
         clear("requests");
@@ -83,7 +83,7 @@ record RecoveryGate(RestoreDirectory directory) {
     void allowPromotion() throws IOException {
         detach();
         Files.deleteIfExists(file("settled"));
-        DataDirectory.deleteTree(file("hold"));
+        FileTrees.delete(file("hold"));
     }
 
     WalRequests requests() throws IOException {

@@ -5,9 +5,9 @@ import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreState;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.procedure.FileTree;
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.ServerFiles;
@@ -104,10 +104,10 @@ public final class RestoreDirectory {
     void remove() throws IOException {
         for (Path entry : FileTree.entries(work())) {
             if (!entry.endsWith(STATE)) {
-                DataDirectory.deleteTree(entry);
+                FileTrees.delete(entry);
             }
         }
-        DataDirectory.deleteTree(work());
+        FileTrees.delete(work());
         FileTree.sync(beside(data));
         state = Optional.empty();
     }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.restore.DataSet;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.OperatorFiles;
@@ -74,7 +75,7 @@ record RestoredFiles(RestoreDirectory directory) {
             directories.deleteReplayedTablespaces();
         }
         directories.deleteAside(DataSet.RESTORED, recordedHomes());
-        DataDirectory.deleteTree(directory.file(SCRATCH));
+        FileTrees.delete(directory.file(SCRATCH));
     }
 
     Path scratch() {
@@ -134,13 +135,13 @@ record RestoredFiles(RestoreDirectory directory) {
             Files.delete(wal);
         }
         // No file from the backup is to be archived again.
-        DataDirectory.deleteTree(wal.resolve("archive_status"));
+        FileTrees.delete(wal.resolve("archive_status"));
         Files.createDirectories(wal.resolve("archive_status"));
         for (Path entry : FileTree.entries(wal)) {
             if (WalDirectory.isSegment(FileTree.name(entry))) {
                 Files.createFile(WalDirectory.status(entry, "done"));
             } else if (FileTree.name(entry).startsWith("matriarch")) {
-                DataDirectory.deleteTree(entry);
+                FileTrees.delete(entry);
             }
         }
         if (home.isPresent()) {
@@ -159,13 +160,13 @@ record RestoredFiles(RestoreDirectory directory) {
                 FileTree.copy(entry, to.resolve(entry.getFileName()));
             }
         }
-        DataDirectory.deleteTree(from);
+        FileTrees.delete(from);
     }
 
     private void removeSourceState() throws IOException {
         for (Path entry : FileTree.entries(copy())) {
             if (NOT_RESTORED.matcher(FileTree.name(entry)).matches()) {
-                DataDirectory.deleteTree(entry);
+                FileTrees.delete(entry);
             } else if (Files.isSymbolicLink(entry)
                     && OperatorFiles.belongsToServer(entry)
                     && !entry.endsWith(WAL)) {
@@ -176,7 +177,7 @@ record RestoredFiles(RestoreDirectory directory) {
             }
         }
         for (Path slot : FileTree.entries(copy().resolve("pg_replslot"))) {
-            DataDirectory.deleteTree(slot);
+            FileTrees.delete(slot);
         }
         Files.createFile(copy().resolve("standby.signal"));
     }

@@ -4,8 +4,8 @@ import io.matriarch.engine.codec.DiscardedCommitsCodec;
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.wal.CommitScanner;
@@ -238,7 +238,7 @@ public final class DiscardedWal {
         unsaved.remove(directory);
         try {
             if (Files.isDirectory(directory)) {
-                DataDirectory.deleteTree(directory);
+                FileTrees.delete(directory);
                 log.info("deleted the old record of discarded commits in \"{}\"", directory);
             }
         } catch (IOException e) {

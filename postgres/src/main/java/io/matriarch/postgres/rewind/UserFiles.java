@@ -1,6 +1,6 @@
 package io.matriarch.postgres.rewind;
 
-import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.server.SetAsideFiles;
@@ -169,7 +169,7 @@ final class UserFiles implements AutoCloseable {
                 }
             }
             if (log.isPresent() && Files.isDirectory(keptLog)) {
-                DataDirectory.deleteTree(log.get()); // The copy of the source's log
+                FileTrees.delete(log.get()); // The copy of the source's log
                 Files.move(keptLog, log.get(), StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (IOException e) {

@@ -2,14 +2,12 @@ package io.matriarch.postgres.server;
 
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.port.LocalState;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +32,6 @@ public record DataDirectory(Path path) {
     /** The daemon can write these again while the operator deletes the data of a running server. */
     private static final Pattern SCRATCH_FILE =
             Pattern.compile("matriarch[.]reserve[.].*|pgsql_tmp[.]matriarch_.*");
-
-    /** As many symbolic links as the kernel follows. */
-    private static final int LINKS = 40;
 
     /** What lies there, and why it cannot be told if so. */
     public record Look(LocalState.DataDirectory kind, String problem) {}
@@ -80,46 +75,12 @@ public record DataDirectory(Path path) {
      * or not.
      */
     public Path realPath() {
-        return resolved(path.toAbsolutePath().normalize(), LINKS);
-    }
-
-    private static Path resolved(Path name, int links) {
-        try {
-            return name.toRealPath();
-        } catch (IOException e) {
-            // Something of it is not there: the rest is resolved by hand.
-            if (name.getParent() == null) {
-                return name;
-            }
-            Optional<Path> target = links > 0 ? target(name) : Optional.empty();
-            return target.isPresent()
-                    ? resolved(target.get(), links - 1)
-                    : resolved(name.getParent(), links).resolve(name.getFileName());
-        }
-    }
-
-    private static Optional<Path> target(Path link) {
-        try {
-            return Files.isSymbolicLink(link)
-                    ? Optional.of(link.resolveSibling(Files.readSymbolicLink(link)).normalize())
-                    : Optional.empty();
-        } catch (IOException e) {
-            log.debug("could not read symbolic link {}: {}", link, ErrorText.of(e));
-            return Optional.empty();
-        }
+        return FileTrees.realPath(path);
     }
 
     /** Nothing at all lies there: what pg_basebackup asks of a directory that it fills. */
     boolean vacant() {
-        if (Files.notExists(path)) {
-            return true;
-        }
-        try (Stream<Path> entries = Files.list(path)) {
-            return entries.findAny().isEmpty();
-        } catch (IOException e) {
-            log.debug("could not list directory {}: {}", path, ErrorText.of(e));
-            return false;
-        }
+        return FileTrees.hasNoEntries(path);
     }
 
     /** A link that leads nowhere is mostly one to a volume that is not mounted. */
@@ -289,12 +250,12 @@ public record DataDirectory(Path path) {
         log.info("Removing data directory: {}", path);
         for (Path entry : entries()) {
             if (!isToken(entry)) {
-                deleteTree(entry);
+                FileTrees.delete(entry);
             }
         }
         removeTokens();
         if (!Files.isSymbolicLink(path)) {
-            deleteTree(path);
+            FileTrees.delete(path);
         }
     }
 
@@ -349,7 +310,7 @@ public record DataDirectory(Path path) {
 
     private static Path moveAside(Path from) throws IOException {
         Path to = failed(from);
-        deleteTree(to);
+        FileTrees.delete(to);
         return Files.move(from, to);
     }
 
@@ -367,43 +328,5 @@ public record DataDirectory(Path path) {
             }
         }
         return links;
-    }
-
-    public static void deleteTree(Path root) throws IOException {
-        if (Files.notExists(root, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        Files.walkFileTree(
-                root,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.deleteIfExists(file);
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult postVisitDirectory(Path directory, IOException failure)
-                            throws IOException {
-                        if (failure != null) {
-                            throw failure;
-                        }
-                        deleteDirectory(directory, directory.equals(root));
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-    }
-
-    /** The root may be a mount point, or lie in a directory of another owner: it stays, empty. */
-    private static void deleteDirectory(Path directory, boolean root) throws IOException {
-        try {
-            Files.deleteIfExists(directory);
-        } catch (FileSystemException e) {
-            if (!root || !new DataDirectory(directory).vacant()) {
-                throw e;
-            }
-            log.info("emptied {} but could not remove it: {}", directory, ErrorText.of(e));
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.ExternalDirectory.Kind;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
@@ -294,7 +295,7 @@ public final class ExternalDirectories {
         // If the copy is interrupted, the owner file lets the next attempt move it aside.
         new ExternalDirectory(installation, dcs, Kind.WAL, target.get()).claim();
         copyEntries(link, target.get());
-        DataDirectory.deleteTree(link);
+        FileTrees.delete(link);
         Files.createSymbolicLink(link, target.get());
         log.info("moved WAL to {}, where this member had it before", target.get());
     }

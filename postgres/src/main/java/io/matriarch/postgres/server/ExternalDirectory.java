@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -201,7 +202,7 @@ final class ExternalDirectory {
         List<Path> own = ownEntries();
         for (Path entry : own) {
             if (!name(entry).startsWith(OWNER)) {
-                DataDirectory.deleteTree(entry);
+                FileTrees.delete(entry);
             }
         }
         for (Path entry : own) {
@@ -340,7 +341,7 @@ final class ExternalDirectory {
             return;
         }
         try {
-            DataDirectory.deleteTree(DataDirectory.failed(path));
+            FileTrees.delete(DataDirectory.failed(path));
             rename(
                     DataDirectory.failed(path),
                     link(installation.get().directory()).stream().toList());

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.NativeText;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -67,7 +68,7 @@ public final class SetAsideFiles {
             for (Path file : new DataDirectory(kept).entries()) {
                 String name = file.getFileName().toString();
                 Path place = data.resolve(name.replace("%2F", "/").replace("%25", "%"));
-                DataDirectory.deleteTree(place);
+                FileTrees.delete(place);
                 files.createDirectory(place.getParent());
                 Files.move(file, place);
             }

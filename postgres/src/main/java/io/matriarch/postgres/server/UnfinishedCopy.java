@@ -3,6 +3,7 @@ package io.matriarch.postgres.server;
 import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.SignedProcesses;
 import io.matriarch.spi.ErrorText;
@@ -360,7 +361,7 @@ public final class UnfinishedCopy {
             for (Path directory : mark.get().outside()) {
                 for (Path version : versions(directory)) {
                     log.info("removing {}, which was left by an incomplete base backup", version);
-                    DataDirectory.deleteTree(version);
+                    FileTrees.delete(version);
                 }
             }
         }

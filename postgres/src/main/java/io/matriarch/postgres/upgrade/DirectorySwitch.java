@@ -1,8 +1,8 @@
 package io.matriarch.postgres.upgrade;
 
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.OperatorFiles;
-import io.matriarch.postgres.server.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -112,7 +112,7 @@ final class DirectorySwitch {
 
     private static void deleteWal(Path wal) throws IOException {
         for (Path entry : walEntries(wal)) {
-            DataDirectory.deleteTree(entry);
+            FileTrees.delete(entry);
         }
     }
 
@@ -159,7 +159,7 @@ final class DirectorySwitch {
     /** Deletes a new directory that is not active, and its files in the tablespaces. */
     void deleteNew(int major) throws IOException {
         deleteInTablespaces(oldData(), major);
-        DataDirectory.deleteTree(newData());
+        FileTrees.delete(newData());
     }
 
     /** Deletes the old directory, if it has been moved aside, with its WAL and tablespace files. */
@@ -170,15 +170,15 @@ final class DirectorySwitch {
         deleteInTablespaces(aside(), major);
         Optional<Path> wal = FileTree.separateWal(aside());
         if (wal.isPresent()) {
-            DataDirectory.deleteTree(wal.get().resolve(OLD_WAL));
+            FileTrees.delete(wal.get().resolve(OLD_WAL));
         }
-        DataDirectory.deleteTree(aside());
+        FileTrees.delete(aside());
     }
 
     private static void deleteInTablespaces(Path directory, int major) throws IOException {
         for (Path version : FileTree.tablespaceDirectories(directory, major)) {
             Files.deleteIfExists(version.resolveSibling("matriarch.owner." + major));
-            DataDirectory.deleteTree(version);
+            FileTrees.delete(version);
         }
     }
 }

@@ -4,8 +4,8 @@ import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.postgres.conf.ArchiveCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.ShellWords;
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
@@ -74,7 +74,7 @@ record StanzaUpgrade(Installation installation, RestoreConfig config) {
         try {
             execute(words, "stanza-create", environment, new Cancellation());
         } finally {
-            DataDirectory.deleteTree(repository);
+            FileTrees.delete(repository);
         }
     }
 

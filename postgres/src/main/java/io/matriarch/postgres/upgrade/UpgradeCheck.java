@@ -9,6 +9,7 @@ import io.matriarch.engine.model.UpgradeFindings;
 import io.matriarch.postgres.conf.DebianCluster;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.MountPoints;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.PrivateServer;
@@ -92,7 +93,7 @@ final class UpgradeCheck {
             }
         }
         tools.endLeftovers();
-        DataDirectory.deleteTree(tools.directory());
+        FileTrees.delete(tools.directory());
         boolean usable =
                 report.passes(
                                 "cannot create a directory beside the data directory: ",
@@ -112,7 +113,7 @@ final class UpgradeCheck {
                                     usable ? to : 0));
         } finally {
             tools.endLeftovers();
-            DataDirectory.deleteTree(tools.directory());
+            FileTrees.delete(tools.directory());
         }
         boolean checksums =
                 !"0".equals(installation.get().control().get(StandbyConversion.CHECKSUMS));

@@ -4,8 +4,8 @@ import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.procedure.FileTree;
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.spi.ErrorText;
@@ -107,10 +107,10 @@ public final class UpgradeDirectory {
         state = Optional.empty();
         for (Path entry : FileTree.entries(path())) {
             if (!FileTree.name(entry).equals(MARKER)) {
-                DataDirectory.deleteTree(entry);
+                FileTrees.delete(entry);
             }
         }
-        DataDirectory.deleteTree(path());
+        FileTrees.delete(path());
     }
 
     /**

@@ -18,7 +18,7 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -243,7 +243,7 @@ class DiscardedCommitsTest {
     void missingWalGivesAnUnknownCount() throws Exception {
         promote(b);
         stop(a, StopMode.FAST);
-        DataDirectory.deleteTree(a.data().resolve("pg_wal"));
+        FileTrees.delete(a.data().resolve("pg_wal"));
         reinitialize(a, b);
         assertThat(onlyRecord(a).amount()).startsWith("an unknown number");
     }
