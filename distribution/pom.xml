@@ -64,6 +64,7 @@
     <!-- For authors of plug-ins, in repo/ and not on the class path. -->
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId></dependency>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-library</artifactId><scope>provided</scope></dependency>
+    <!-- The demo also uses its proxy and its helpers for processes, from conformance/. -->
     <dependency>
       <groupId>io.matriarch</groupId>
       <artifactId>matriarch-conformance-tests</artifactId>

@@ -13,5 +13,10 @@
   <name>Matriarch cluster tools for tests and benchmarks</name>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-distribution</artifactId><version>${project.version}</version></dependency>
+    <dependency>
+      <groupId>io.matriarch</groupId>
+      <artifactId>matriarch-conformance-tests</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 </project>

@@ -101,7 +101,7 @@ public final class Demo implements Callable<Integer> {
         }
         try (Lab cluster =
                 Lab.prepare(
-                        LabPlan.demo(store).withCables(drill && store.isApart()), Path.of(home))) {
+                        LabPlan.demo(store).withProxies(drill && store.isApart()), Path.of(home))) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(cluster), "shutdown"));
             return run(cluster);
         } catch (LabException | IOException e) {

@@ -1,5 +1,6 @@
 package io.matriarch.lab;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.servercommands.ConsulCommand;
 import java.io.IOException;
 import java.net.URI;
@@ -15,7 +16,7 @@ final class ConsulStore extends SingleServerStore {
         super(children, scratch, "consul.log");
         Path program = scratch.readableFile(Installed.program("consul", "dev/consul"));
         ConsulCommand consul = ConsulCommand.of(program);
-        List<Integer> free = Ports.free(3);
+        List<Integer> free = LoopbackPorts.free(3);
         var ports = new ConsulCommand.Ports(port, free.get(0), free.get(1), -1, free.get(2));
         String metrics = ", \"telemetry\": {\"prometheus_retention_time\": \"24h\"}";
         String json = consul.configuration("demo", scratch.file("consul-data"), ports, 1, metrics);

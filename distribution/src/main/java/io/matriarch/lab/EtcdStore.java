@@ -1,5 +1,6 @@
 package io.matriarch.lab;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
@@ -7,9 +8,9 @@ import java.util.Map;
 /** One etcd member without TLS. */
 final class EtcdStore extends SingleServerStore {
     private final Binaries binaries;
-    private final String peerUrl = "http://127.0.0.1:" + Ports.free(1).get(0);
+    private final String peerUrl = "http://127.0.0.1:" + LoopbackPorts.free(1).get(0);
 
-    EtcdStore(Binaries binaries, Children children, Scratch scratch) throws IOException {
+    EtcdStore(Binaries binaries, Children children, Scratch scratch) {
         super(children, scratch, "etcd.log");
         this.binaries = binaries;
     }

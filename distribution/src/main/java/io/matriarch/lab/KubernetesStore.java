@@ -1,5 +1,6 @@
 package io.matriarch.lab;
 
+import io.matriarch.servercommands.KubeApiServerCommand;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,7 +42,7 @@ final class KubernetesStore extends SingleServerStore {
                 scratch.readableFile(Installed.program("kube-apiserver", "dev/kube-apiserver"));
         this.token = token;
         this.members = members;
-        scratch.write("tokens.csv", token + ",demo,1,\"system:masters\"\n", "rw-------");
+        scratch.write("tokens.csv", KubeApiServerCommand.adminToken(token), "rw-------");
         scratch.write("accounts.key", accountKey(), "rw-------");
         scratch.write("ctl.kubeconfig", kubeconfig(port), "rw-------");
     }
@@ -80,21 +81,16 @@ final class KubernetesStore extends SingleServerStore {
     }
 
     private List<String> apiServer() {
-        return List.of(
-                program.toString(),
-                "--etcd-servers=" + etcd.url(),
-                "--bind-address=127.0.0.1",
-                "--advertise-address=127.0.0.1",
-                "--secure-port=" + port,
-                "--cert-dir=" + scratch.file("apiserver"),
-                "--token-auth-file=" + scratch.file("tokens.csv"),
-                "--authorization-mode=RBAC",
-                "--service-account-issuer=https://kubernetes.default.svc",
-                "--service-account-key-file=" + scratch.file("accounts.key"),
-                "--service-account-signing-key-file=" + scratch.file("accounts.key"),
-                "--service-cluster-ip-range=10.0.0.0/24",
-                "--disable-admission-plugins=ServiceAccount",
-                "--endpoint-reconciler-type=none");
+        return new KubeApiServerCommand(
+                        etcd.url().toString(),
+                        port,
+                        scratch.file("tokens.csv"),
+                        scratch.file("accounts.key"))
+                .standaloneLine(
+                        program.toString(),
+                        "127.0.0.1",
+                        "--advertise-address=127.0.0.1",
+                        "--cert-dir=" + scratch.file("apiserver"));
     }
 
     private boolean isReady() throws IOException, InterruptedException {
@@ -172,7 +168,7 @@ final class KubernetesStore extends SingleServerStore {
                """;
     }
 
-    /** A member behind cables finds the API server at another port. */
+    /** A member behind proxies finds the API server at another port. */
     @Override
     public Map<String, String> environment(LabMember member) throws IOException {
         String file = member.name() + ".kubeconfig";

@@ -1,6 +1,8 @@
 package io.matriarch.lab;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
@@ -90,12 +92,14 @@ public final class Lab implements AutoCloseable {
             Scratch scratch = Scratch.create(account);
             try {
                 return new Lab(plan, tls, binaries, account, scratch, home);
-            } catch (IOException | LabException e) {
+            } catch (IOException | UncheckedIOException | LabException e) {
                 scratch.remove();
                 throw e;
             }
         } catch (IOException e) {
             throw new LabException("could not create a temporary directory: " + e.getMessage(), e);
+        } catch (UncheckedIOException e) {
+            throw new LabException(e.getCause().getMessage(), e);
         }
     }
 
@@ -157,8 +161,8 @@ public final class Lab implements AutoCloseable {
             int storePort = store.portFor(name);
             members.put(
                     name,
-                    plan.cables()
-                            ? LabMember.behindCables(name, storePort)
+                    plan.proxies()
+                            ? LabMember.behindProxies(name, storePort)
                             : LabMember.direct(name, storePort));
         }
     }
@@ -417,7 +421,8 @@ public final class Lab implements AutoCloseable {
 
     private boolean runsExternalDcs() {
         List<Process> servers = store.servers();
-        return !servers.isEmpty() && servers.stream().noneMatch(it -> Signals.hasStopped(it.pid()));
+        return !servers.isEmpty()
+                && servers.stream().noneMatch(it -> ProcessFreezer.hasStopped(it.pid()));
     }
 
     /** The programs that the lab runs. */

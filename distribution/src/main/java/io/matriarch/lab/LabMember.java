@@ -1,20 +1,22 @@
 package io.matriarch.lab;
 
-import java.io.Closeable;
+import io.matriarch.conformance.proxy.FaultProxy;
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 
 /**
- * One member: where it listens, and where others reach it. With cables between, the latter are
- * other ports.
+ * The ports of a member. The public ports are those of its proxies, if it has any.
  *
- * @param name of the member
  * @param postgresPort where PostgreSQL listens
  * @param restPort where the REST API listens
- * @param publicPostgresPort where clients and standbys connect to
- * @param publicRestPort where the REST API is asked
- * @param storePort where this member finds the store, or its own part of it listens
- * @param cables all ways to and from this member; empty if it cannot be cut off
+ * @param publicPostgresPort where clients and standbys connect
+ * @param publicRestPort where clients of the REST API connect
+ * @param storePort where this member reaches the DCS, or where its embedded Raft listens
+ * @param proxies carry all traffic to and from this member; empty if it cannot be cut off
  */
 public record LabMember(
         String name,
@@ -23,29 +25,42 @@ public record LabMember(
         int publicPostgresPort,
         int publicRestPort,
         int storePort,
-        List<Relay> cables)
-        implements Closeable {
+        List<FaultProxy> proxies)
+        implements AutoCloseable {
     /** A member that others reach directly. */
-    public static LabMember direct(String name, int storePort) throws IOException {
-        List<Integer> ports = Ports.free(2);
+    public static LabMember direct(String name, int storePort) {
+        List<Integer> ports = LoopbackPorts.free(2);
         int postgres = ports.get(0);
         int rest = ports.get(1);
         return new LabMember(name, postgres, rest, postgres, rest, storePort, List.of());
     }
 
-    /** A member that can be cut off from the store, from its peers and from clients. */
-    public static LabMember behindCables(String name, int storePort) throws IOException {
-        List<Integer> ports = Ports.free(5);
-        List<Relay> cables =
+    /** A member that can be cut off from the DCS, from other members and from clients. */
+    public static LabMember behindProxies(String name, int storePort) throws IOException {
+        List<Integer> ports = LoopbackPorts.free(5);
+        List<FaultProxy> proxies =
                 List.of(
-                        new Relay(ports.get(2), ports.get(0)).start(),
-                        new Relay(ports.get(3), ports.get(1)).start(),
-                        new Relay(ports.get(4), storePort).start());
+                        proxy(ports.get(2), ports.get(0), Duration.ZERO),
+                        proxy(ports.get(3), ports.get(1), Duration.ZERO),
+                        proxy(ports.get(4), storePort, Duration.ZERO));
         return new LabMember(
-                name, ports.get(0), ports.get(1), ports.get(2), ports.get(3), ports.get(4), cables);
+                name,
+                ports.get(0),
+                ports.get(1),
+                ports.get(2),
+                ports.get(3),
+                ports.get(4),
+                proxies);
     }
 
-    /** As clients know it by another name. It has no cables to cut. */
+    /** Starts a proxy between two ports of the loopback address. */
+    static FaultProxy proxy(int port, int target, Duration roundTrip) throws IOException {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        return FaultProxy.listen(
+                new InetSocketAddress(host, port), new InetSocketAddress(host, target), roundTrip);
+    }
+
+    /** The same ports under another name. The copy cannot be cut off. */
     LabMember named(String other) {
         return new LabMember(
                 other,
@@ -58,17 +73,15 @@ public record LabMember(
     }
 
     public void cutOff() {
-        cables.forEach(Relay::cut);
+        proxies.forEach(FaultProxy::blackHole);
     }
 
     public void reconnect() {
-        cables.forEach(Relay::mend);
+        proxies.forEach(FaultProxy::heal);
     }
 
     @Override
-    public void close() throws IOException {
-        for (Relay cable : cables) {
-            cable.close();
-        }
+    public void close() {
+        proxies.forEach(FaultProxy::close);
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * @param ttl seconds; below {@link #LEAST_TTL} only our members heed it
  * @param loopWait seconds
  * @param retryTimeout seconds
- * @param cables members can be cut off
+ * @param proxies members can be cut off
  * @param customize member name and YAML to the YAML that it gets
  */
 public record LabPlan(
@@ -23,7 +23,7 @@ public record LabPlan(
         int ttl,
         int loopWait,
         int retryTimeout,
-        boolean cables,
+        boolean proxies,
         BiFunction<String, String, String> customize) {
     /** What the peer takes. */
     static final int LEAST_TTL = 20;
@@ -91,27 +91,28 @@ public record LabPlan(
     }
 
     public LabPlan on(Store other) {
-        return new LabPlan(other, product, members, ttl, loopWait, retryTimeout, cables, customize);
+        return new LabPlan(
+                other, product, members, ttl, loopWait, retryTimeout, proxies, customize);
     }
 
-    public LabPlan withCables(boolean value) {
+    public LabPlan withProxies(boolean value) {
         return new LabPlan(store, product, members, ttl, loopWait, retryTimeout, value, customize);
     }
 
     public LabPlan of(Product other) {
-        return new LabPlan(store, other, members, ttl, loopWait, retryTimeout, cables, customize);
+        return new LabPlan(store, other, members, ttl, loopWait, retryTimeout, proxies, customize);
     }
 
     public LabPlan timed(int newTtl, int newLoopWait, int newRetryTimeout) {
         return new LabPlan(
-                store, product, members, newTtl, newLoopWait, newRetryTimeout, cables, customize);
+                store, product, members, newTtl, newLoopWait, newRetryTimeout, proxies, customize);
     }
 
     public LabPlan withMembers(int count) {
-        return new LabPlan(store, product, count, ttl, loopWait, retryTimeout, cables, customize);
+        return new LabPlan(store, product, count, ttl, loopWait, retryTimeout, proxies, customize);
     }
 
     public LabPlan customized(BiFunction<String, String, String> how) {
-        return new LabPlan(store, product, members, ttl, loopWait, retryTimeout, cables, how);
+        return new LabPlan(store, product, members, ttl, loopWait, retryTimeout, proxies, how);
     }
 }

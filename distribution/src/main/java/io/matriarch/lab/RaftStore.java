@@ -1,5 +1,6 @@
 package io.matriarch.lab;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ final class RaftStore implements LabStore {
     RaftStore(Scratch scratch, String password, List<String> members) throws IOException {
         this.scratch = scratch;
         this.password = password;
-        List<Integer> free = new ArrayList<>(Ports.free(members.size()));
+        List<Integer> free = new ArrayList<>(LoopbackPorts.free(members.size()));
         members.forEach(member -> ports.put(member, free.remove(0)));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.lab;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -16,13 +17,13 @@ abstract class SingleServerStore implements LabStore {
     final Scratch scratch;
 
     /** The port for clients. */
-    final int port = Ports.free(1).get(0);
+    final int port = LoopbackPorts.free(1).get(0);
 
     private final Children children;
     private final String log;
     private List<Process> servers = List.of();
 
-    SingleServerStore(Children children, Scratch scratch, String log) throws IOException {
+    SingleServerStore(Children children, Scratch scratch, String log) {
         this.children = children;
         this.scratch = scratch;
         this.log = log;

@@ -1,6 +1,7 @@
 package io.matriarch.lab;
 
 import io.matriarch.cli.generate.ClusterConfigs;
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.servercommands.EtcdCommand;
 import java.io.IOException;
 import java.net.URI;
@@ -32,7 +33,7 @@ final class TlsEtcdStore implements LabStore {
         this.children = children;
         this.scratch = scratch;
         for (String member : members) {
-            List<Integer> free = Ports.free(3);
+            List<Integer> free = LoopbackPorts.free(3);
             ports.put(member, new Listeners(free.get(0), free.get(1), free.get(2)));
         }
     }

@@ -1,10 +1,7 @@
 package io.matriarch.lab;
 
+import io.matriarch.servercommands.ZooKeeperServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,9 +14,10 @@ final class ZooKeeperStore extends SingleServerStore {
     /** Where Debian's package has it; other installations have it on the PATH. */
     private static final Path PACKAGED = Path.of("/usr/share/zookeeper/bin/zkServer.sh");
 
-    private static final int ANSWER_MILLIS = 5000;
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
+    private final ZooKeeperServer server = new ZooKeeperServer(port);
     private final Path script;
 
     ZooKeeperStore(Children children, Scratch scratch) throws IOException, LabException {
@@ -28,18 +26,8 @@ final class ZooKeeperStore extends SingleServerStore {
         if (!Files.isExecutable(script)) {
             throw new LabException("no ZooKeeper found; install a package such as zookeeper");
         }
-        scratch.write("zoo.cfg", configuration(), "rw-r--r--");
-    }
-
-    private String configuration() {
-        return """
-               tickTime=500
-               dataDir=%s
-               clientPort=%d
-               clientPortAddress=127.0.0.1
-               admin.enableServer=false
-               """
-                .formatted(scratch.file("zookeeper"), port);
+        List<String> lines = server.configuration(scratch.file("zookeeper"), "tickTime=500");
+        scratch.write("zoo.cfg", String.join("\n", lines) + "\n", "rw-r--r--");
     }
 
     /**
@@ -68,22 +56,14 @@ final class ZooKeeperStore extends SingleServerStore {
         return "zookeeper:\n  hosts: ['127.0.0.1:" + clientPort + "']\n";
     }
 
-    /** {@code srvr} is the one word that every server answers without being told to. */
     @Override
     public String counters() throws IOException {
-        try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), port), ANSWER_MILLIS);
-            socket.setSoTimeout(ANSWER_MILLIS);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            socket.getOutputStream().flush();
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-        }
+        return server.ask("srvr", RESPONSE_TIMEOUT);
     }
 
     @Override
     public boolean serves() throws IOException {
-        return counters().contains("Mode: ");
+        return ZooKeeperServer.mode(counters()).isPresent();
     }
 
     @Override

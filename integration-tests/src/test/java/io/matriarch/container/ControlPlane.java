@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.conformance.server.ProcessFreezer;
+import io.matriarch.servercommands.KubeApiServerCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,24 +40,22 @@ final class ControlPlane implements AutoCloseable {
     void start(List<String> extraControllers) throws IOException, InterruptedException {
         tools = installed("../dev/kube-tools");
         Path program = installed("../dev/kube-apiserver");
-        Files.writeString(directory.resolve("tokens.csv"), token + ",admin,1,system:masters\n");
+        Files.writeString(directory.resolve("tokens.csv"), KubeApiServerCommand.adminToken(token));
         Command.run("openssl", "genrsa", "-out", file("accounts.key"), "2048").checked();
         writeKubeconfig();
         start("etcd", "etcd", "--data-dir=" + file("etcd"));
-        apiServer =
-                start(
-                        "kube-apiserver",
-                        program.toString(),
-                        "--etcd-servers=http://127.0.0.1:2379",
-                        "--advertise-address=" + PodNetwork.CONTROL_PLANE_ADDRESS,
-                        "--secure-port=" + PORT,
-                        "--cert-dir=" + file("certificates"),
-                        "--token-auth-file=" + file("tokens.csv"),
-                        "--authorization-mode=RBAC",
-                        "--service-account-issuer=" + URL,
-                        "--service-account-key-file=" + file("accounts.key"),
-                        "--service-account-signing-key-file=" + file("accounts.key"),
-                        "--service-cluster-ip-range=10.99.9.0/24");
+        List<String> command =
+                new KubeApiServerCommand(
+                                "http://127.0.0.1:2379",
+                                Integer.parseInt(PORT),
+                                directory.resolve("tokens.csv"),
+                                directory.resolve("accounts.key"))
+                        .line(
+                                program.toString(),
+                                "--advertise-address=" + PodNetwork.CONTROL_PLANE_ADDRESS,
+                                "--cert-dir=" + file("certificates"),
+                                "--service-cluster-ip-range=10.99.9.0/24");
+        apiServer = start("kube-apiserver", command.toArray(String[]::new));
         awaitReady();
         List<String> controllers = new ArrayList<>(extraControllers);
         controllers.add(CONTROLLERS);

@@ -3,9 +3,9 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Ports;
 import io.matriarch.lab.ToolRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ class Ipv6ClusterTest {
 
     /** Runs the generated configuration, with its IPv6 listeners restricted to the loopback. */
     private int startHaproxy() throws Exception {
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = LoopbackPorts.free(2);
         String text =
                 ctl("generate", "haproxy", "--port", ports.get(0) + "," + ports.get(1))
                         .replaceAll(" +(user haproxy|group haproxy|bind \\*:\\d+)\n", "")

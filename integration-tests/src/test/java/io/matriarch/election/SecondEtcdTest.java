@@ -2,9 +2,9 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Ports;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +59,7 @@ class SecondEtcdTest {
 
     private void restartOnEmptyEtcd(Node standby) throws Exception {
         Lab lab = cluster.lab();
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = LoopbackPorts.free(2);
         String address = "127.0.0.1:" + ports.get(0);
         lab.startBeside(
                 lab.binaries()

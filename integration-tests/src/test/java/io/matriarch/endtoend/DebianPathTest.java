@@ -23,7 +23,7 @@ class DebianPathTest implements LectureSteps, PlannedSteps {
             new Course(
                     TaughtFile.SCOPE,
                     LabPlan.three()
-                            .withCables(true)
+                            .withProxies(true)
                             .customized(
                                     (name, yaml) ->
                                             LectureSteps.withCallbacks(

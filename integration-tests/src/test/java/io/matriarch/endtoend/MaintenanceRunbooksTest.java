@@ -2,13 +2,13 @@ package io.matriarch.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.election.Node;
 import io.matriarch.election.Plans;
 import io.matriarch.election.TestCluster;
 import io.matriarch.election.Workload;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,7 +167,8 @@ class MaintenanceRunbooksTest {
     }
 
     private void useRaft() throws IOException {
-        List<String> addresses = Ports.free(3).stream().map(port -> "127.0.0.1:" + port).toList();
+        List<String> addresses =
+                LoopbackPorts.free(3).stream().map(port -> "127.0.0.1:" + port).toList();
         for (int i = 0; i < ALL.length; i++) {
             String self = addresses.get(i);
             List<String> partners =

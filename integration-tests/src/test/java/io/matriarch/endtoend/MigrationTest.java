@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabMember;
@@ -13,7 +14,6 @@ import io.matriarch.lab.LabPlan.Product;
 import io.matriarch.lab.LabPlan.Store;
 import io.matriarch.lab.MemberWriter;
 import io.matriarch.lab.Peer;
-import io.matriarch.lab.Ports;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.time.Duration;
@@ -97,7 +97,7 @@ class MigrationTest {
                                 .etcdCommand(
                                         lab.directory().resolve("etcd-of-both"),
                                         lab.etcdUrl().toString(),
-                                        "http://127.0.0.1:" + Ports.free(1).get(0)));
+                                        "http://127.0.0.1:" + LoopbackPorts.free(1).get(0)));
         command.add("--enable-v2");
         lab.startBeside(command, "etcd-of-both.log");
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.MemberFile;
-import io.matriarch.lab.Ports;
 import io.matriarch.lab.ToolRun;
 import java.io.IOException;
 import java.net.URI;
@@ -66,7 +66,7 @@ final class OutsidePrograms {
                                         "alarms.yml",
                                         write("alarms.yml", Files.readString(alarms)).toString()));
         Programs.run(List.of(installed("promtool"), "check", "config", file.toString()));
-        int port = Ports.free(1).get(0);
+        int port = LoopbackPorts.free(1).get(0);
         lab.startBeside(
                 List.of(
                         program,

@@ -2,11 +2,11 @@ package io.matriarch.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.Account;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Ports;
 import io.matriarch.lab.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,14 +36,14 @@ public final class PoolerHosts {
     private final Lab lab;
     private final List<Route> routes;
     private final List<Integer> ports;
-    private final List<Integer> haproxy = Ports.free(2);
+    private final List<Integer> haproxy = LoopbackPorts.free(2);
     private final Map<Integer, Process> pgbouncers = new ConcurrentHashMap<>();
 
     /** One host for each route. At most one route can be HAProxy. */
     public PoolerHosts(Lab lab, Route... routes) throws IOException {
         this.lab = lab;
         this.routes = List.of(routes);
-        this.ports = Ports.free(routes.length);
+        this.ports = LoopbackPorts.free(routes.length);
     }
 
     List<Integer> ports() {

@@ -2,13 +2,13 @@ package io.matriarch.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.election.Commit;
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
 import io.matriarch.election.Workload;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Ports;
 import io.matriarch.lab.ToolRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class RaftPageTest {
     @Test
     void threeVotersGrowToFiveAndShrinkToThreeAndThenSurviveALoss() throws Exception {
         try (Workload workload = Workload.start(cluster, List.of(primary))) {
-            for (int port : Ports.free(2)) {
+            for (int port : LoopbackPorts.free(2)) {
                 // The second new member must also list the first one.
                 String partner = witnesses.isEmpty() ? "" : ", 127.0.0.1:" + ports.get(NEW_HOST);
                 ports.put(NEW_HOST, port);

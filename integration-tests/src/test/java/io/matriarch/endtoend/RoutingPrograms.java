@@ -2,10 +2,10 @@ package io.matriarch.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.Account;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabMember;
-import io.matriarch.lab.Ports;
 import io.matriarch.lab.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ final class RoutingPrograms {
      */
     List<Integer> haproxy(String piece, String instead) throws Exception {
         String program = OutsidePrograms.installed("haproxy");
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = LoopbackPorts.free(2);
         String text = generated("haproxy", "--port", ports.get(0) + "," + ports.get(1));
         assertThat(text).contains(piece);
         Path file =
@@ -64,7 +64,7 @@ final class RoutingPrograms {
 
     /** Starts PgBouncer before the ports of HAProxy, and tells its own. */
     int pgbouncer(List<Integer> haproxy) throws Exception {
-        int port = Ports.free(1).get(0);
+        int port = LoopbackPorts.free(1).get(0);
         startPgbouncer(
                 generated("pgbouncer", "--port", Integer.toString(port))
                         .replace("port=5000", "port=" + haproxy.get(0))
@@ -76,7 +76,7 @@ final class RoutingPrograms {
 
     /** Starts PgBouncer without HAProxy. Its callback is still to be called. */
     Following pgbouncerAlone() throws Exception {
-        int port = Ports.free(1).get(0);
+        int port = LoopbackPorts.free(1).get(0);
         String number = Integer.toString(port);
         String script = generated("pgbouncer", "--part", "callback", "--port", number);
         Path callback = callback("pgbouncer-callback", script);
@@ -102,7 +102,7 @@ final class RoutingPrograms {
      */
     List<Integer> nginx() throws Exception {
         String program = OutsidePrograms.installed("nginx");
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = LoopbackPorts.free(2);
         Path file = lab.directory().resolve("nginx.conf");
         String command = program + " -e stderr -c " + file;
         Path callback =
@@ -127,7 +127,7 @@ final class RoutingPrograms {
     /** Starts Pgpool-II before the ports of HAProxy, and tells its own. */
     int pgpool(List<Integer> haproxy) throws Exception {
         String program = OutsidePrograms.installed("pgpool");
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = LoopbackPorts.free(2);
         accounts("pgpool", "pool_passwd");
         String folder = lab.directory().toString();
         String text =

@@ -2,7 +2,7 @@ package io.matriarch.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.lab.Ports;
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.servers.EtcdCluster;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +57,7 @@ class ConformanceCommandTest {
     @DisplayName("a store that cannot be reached is one sentence, and nothing counts as tested")
     @Tag("long")
     void unreachable() throws Exception {
-        int port = Ports.free(1).get(0);
+        int port = LoopbackPorts.free(1).get(0);
         Ended ended = run("etcd3: {hosts: '127.0.0.1:" + port + "'}");
         isOneSentence(ended, "could not reach the DCS of section etcd3 (");
         assertThat(ended.said()).contains("nothing was tested");

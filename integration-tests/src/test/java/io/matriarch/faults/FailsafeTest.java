@@ -86,7 +86,7 @@ class FailsafeTest {
     @EnumSource(names = {"ETCD3", "CONSUL", "ZOOKEEPER"})
     @Tag("long")
     void tenMinutesWithoutTheStoreEndNoWrites(LabPlan.Store store) throws Exception {
-        try (Lab lab = Product.lab(plan(LabPlan.three().on(store).withCables(true)))) {
+        try (Lab lab = Product.lab(plan(LabPlan.three().on(store).withProxies(true)))) {
             lab.start();
             String leader = lab.awaitWhole(PATIENCE).leader().orElseThrow();
             awaitMembers(lab, leader);

@@ -62,7 +62,7 @@ final class FaultRounds {
      * @param title of the report, and of the file it lies in
      */
     FaultRounds(LabPlan plan, String title) {
-        this.plan = plan.withCables(true);
+        this.plan = plan.withProxies(true);
         this.title = title;
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A daemon that starts beside a running primary answers for it from then on. */
 @Tag("real")
 class InheritedPrimaryTest {
-    private static final LabPlan PLAN = LabPlan.three().withCables(true);
+    private static final LabPlan PLAN = LabPlan.three().withProxies(true);
 
     /** So long a retry_timeout that waiting for the store is told from not waiting for it. */
     private static final LabPlan SLOW = PLAN.timed(30, 5, 12);

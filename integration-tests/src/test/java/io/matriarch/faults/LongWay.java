@@ -1,6 +1,6 @@
 package io.matriarch.faults;
 
-import io.matriarch.lab.Relay;
+import io.matriarch.conformance.proxy.FaultProxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -69,11 +69,10 @@ final class LongWay {
         String here = arguments[1];
         List<String> targets = List.of(arguments).subList(2, arguments.length);
         for (int i = 0; i < targets.size(); i++) {
-            new Relay(
-                            new InetSocketAddress(here, FIRST_PORT + i),
-                            new InetSocketAddress(targets.get(i), NetworkCluster.POSTGRES),
-                            delay)
-                    .start();
+            FaultProxy.listen(
+                    new InetSocketAddress(here, FIRST_PORT + i),
+                    new InetSocketAddress(targets.get(i), NetworkCluster.POSTGRES),
+                    delay.multipliedBy(2));
         }
         new CountDownLatch(1).await();
     }

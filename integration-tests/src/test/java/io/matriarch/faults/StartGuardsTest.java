@@ -3,8 +3,8 @@ package io.matriarch.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.Account;
-import io.matriarch.lab.Ports;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class StartGuardsTest {
                         .replace("data_dir: " + bench.dataDirectory(), "data_dir: " + otherName)
                         .replace(
                                 "127.0.0.1:" + bench.member().restPort(),
-                                "127.0.0.1:" + Ports.free(1).get(0));
+                                "127.0.0.1:" + LoopbackPorts.free(1).get(0));
         Daemon second = bench.run(bench.scratch().write("node2.yml", other, "rw-------"));
         assertThat(second.exitCode()).isEqualTo(1);
         second.assertSaid("process " + first.process().pid(), "member node1", otherName.toString());

@@ -3,10 +3,10 @@ package io.matriarch.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.MemberWriter;
-import io.matriarch.lab.Ports;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,7 +39,7 @@ public final class SubscriberServer {
         assertThat(lab.startBeside(initdb, "subscriber.log").waitFor())
                 .as("initdb; see subscriber.log")
                 .isZero();
-        port = Ports.free(1).get(0);
+        port = LoopbackPorts.free(1).get(0);
         List<String> server =
                 new ArrayList<>(List.of(programs.resolve("postgres").toString(), "-D", data));
         Map.of(

@@ -2,7 +2,7 @@ package io.matriarch.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.lab.Ports;
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -68,7 +68,7 @@ class WitnessTest {
     @Test
     @Tag("long")
     void votersAloneMakeAStoreAndEndInGoodOrder() throws Exception {
-        List<Integer> ports = Ports.free(3);
+        List<Integer> ports = LoopbackPorts.free(3);
         List<Daemon> voters = new ArrayList<>();
         for (int port : ports) {
             voters.add(witness(section(ports, port)));
@@ -97,7 +97,7 @@ class WitnessTest {
 
     @Test
     void aNewStoreTellsForWhomItWaits() throws Exception {
-        List<Integer> ports = Ports.free(3);
+        List<Integer> ports = LoopbackPorts.free(3);
         Daemon voter = witness(section(ports, ports.get(0)));
         voter.awaitLine("a new Raft group starts only when all its members are running");
         assertThat(voter.lines("is waiting for").get(0))

@@ -1,5 +1,6 @@
 package io.matriarch.faults;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.endtoend.SetupFailure;
 import io.matriarch.lab.Account;
 import io.matriarch.lab.Binaries;
@@ -8,7 +9,6 @@ import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.MemberFile;
-import io.matriarch.lab.Ports;
 import io.matriarch.lab.Scratch;
 import java.io.IOException;
 import java.net.URI;
@@ -47,7 +47,7 @@ final class Workbench implements AutoCloseable {
         this.children = new Children(account, scratch.directory());
         this.home = scratch.readable(home);
         this.launcher = this.home.resolve("bin").resolve("matriarch");
-        this.etcdPort = Ports.free(1).get(0);
+        this.etcdPort = LoopbackPorts.free(1).get(0);
         this.member = LabMember.direct("node1", etcdPort);
     }
 
@@ -188,7 +188,7 @@ final class Workbench implements AutoCloseable {
 
     void startEtcd() throws IOException, LabException, InterruptedException {
         String client = "http://127.0.0.1:" + etcdPort;
-        String peer = "http://127.0.0.1:" + Ports.free(1).get(0);
+        String peer = "http://127.0.0.1:" + LoopbackPorts.free(1).get(0);
         start(binaries.etcdCommand(scratch.file("etcd"), client, peer), scratch.file("etcd.log"));
         long until = System.nanoTime() + PATIENCE.toNanos();
         while (!answers("/v3/maintenance/status")) {

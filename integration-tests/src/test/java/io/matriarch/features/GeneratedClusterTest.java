@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.matriarch.cli.apply.Apply;
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.endtoend.Course;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Ports;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ class GeneratedClusterTest {
         Course.assumePostgres();
         try (Lab scratch = Lab.prepare(LabPlan.three().on(LabPlan.Store.RAFT), Course.home())) {
             lab = scratch;
-            List<Integer> ports = Ports.free(3);
+            List<Integer> ports = LoopbackPorts.free(3);
             run(
                     """
                 echo "raft: {data_dir: $PWD/raft}" >more.yml

@@ -3,12 +3,12 @@ package io.matriarch.problems;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
 import io.matriarch.endtoend.PoolerHosts;
 import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.MemberFile;
-import io.matriarch.lab.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -54,7 +54,8 @@ class ClientProblemsTest {
         pooler.setUp();
         Path file = pooler.file(0, "pgbouncer.ini");
         String valid = Files.readString(file);
-        Files.writeString(file, valid.replaceAll("port=\\d+", "port=" + Ports.free(1).get(0)));
+        Files.writeString(
+                file, valid.replaceAll("port=\\d+", "port=" + LoopbackPorts.free(1).get(0)));
         pooler.console(0, "RELOAD");
         assertThat(operator.awaitOnly(primary, "pooler_failing"))
                 .contains("CRITICAL", "does not reach a primary");

@@ -64,7 +64,7 @@ class StartWithoutDcsTest {
     /** The copy has the name, the data and the published REST address of the original. */
     @Test
     void aCopyOfAMemberDoesNotReplicateAndExitsWhenItReachesTheDcs() throws Exception {
-        Node primary = cluster.start(LabPlan.three().withCables(true).timed(30, 2, 5));
+        Node primary = cluster.start(LabPlan.three().withProxies(true).timed(30, 2, 5));
         Node original = cluster.node("node2");
         Node copy = cluster.node("node3");
         LabMember host = cluster.lab().member(copy.name());

@@ -2,10 +2,10 @@ package io.matriarch.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.election.Node;
 import io.matriarch.election.OldRelease;
 import io.matriarch.election.TestCluster;
-import io.matriarch.lab.Ports;
 import io.matriarch.upgrade.UpgradeLab;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ class CutoverTest {
     }
 
     private int startPooler(Node leader) throws Exception {
-        int port = Ports.free(1).get(0);
+        int port = LoopbackPorts.free(1).get(0);
         Files.writeString(lab.file("users"), "\"pooler\" \"new\"\n");
         Files.writeString(
                 lab.file("pooler.ini"),

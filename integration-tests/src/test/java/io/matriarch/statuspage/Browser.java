@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.lab.Ports;
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -54,7 +54,7 @@ public final class Browser implements BeforeEachCallback, AfterEachCallback {
                 Stream.of(System.getenv("PATH").split(":"))
                         .anyMatch(directory -> Files.exists(Path.of(directory, "chromedriver"))),
                 "chromedriver is missing; dev/provision clients installs it");
-        int port = Ports.free(1).get(0);
+        int port = LoopbackPorts.free(1).get(0);
         address = "http://127.0.0.1:" + port;
         driver =
                 new ProcessBuilder("chromedriver", "--port=" + port)

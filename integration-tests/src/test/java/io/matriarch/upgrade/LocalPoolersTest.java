@@ -2,11 +2,11 @@ package io.matriarch.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -91,7 +91,7 @@ class LocalPoolersTest {
 
     private Node start() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
-        ports = Ports.free(4);
+        ports = LoopbackPorts.free(4);
         Files.writeString(
                 lab.directory().resolve("users"),
                 "\"postgres\" \"" + cluster.lab().password() + "\"\n");

@@ -1,2 +1,2 @@
-/** The command lines of DCS servers, for the demo and the tests. Uses only the JDK. */
+/** The command lines and settings of DCS servers, for the demo and the tests. Uses only the JDK. */
 package io.matriarch.servercommands;

@@ -1,8 +1,8 @@
 package io.matriarch.benchmark.backup;
 
+import io.matriarch.conformance.proxy.FaultProxy;
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.LabException;
-import io.matriarch.lab.Ports;
-import io.matriarch.lab.Relay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ final class RemoteRepository implements AutoCloseable {
 
     private final Programs programs;
     private final Duration roundTrip;
-    private final List<Relay> relays = new ArrayList<>();
+    private final List<FaultProxy> proxies = new ArrayList<>();
     private final List<Process> servers = new ArrayList<>();
     private String backupConfig = MEMBER;
 
@@ -57,7 +57,7 @@ final class RemoteRepository implements AutoCloseable {
     }
 
     void startHost() throws IOException {
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = LoopbackPorts.free(2);
         backupConfig = "host.conf";
         write(
                 MEMBER,
@@ -85,7 +85,7 @@ final class RemoteRepository implements AutoCloseable {
     }
 
     void startS3(Path minio) throws LabException, IOException, InterruptedException {
-        int port = Ports.free(1).get(0);
+        int port = LoopbackPorts.free(1).get(0);
         programs.run(
                 "mkdir -p s3/backups certs; cp tls.crt certs/public.crt; cp tls.key certs/private.key");
         write(
@@ -123,14 +123,13 @@ final class RemoteRepository implements AutoCloseable {
     }
 
     private int delayed(int target) throws IOException {
-        int port = Ports.free(1).get(0);
+        int port = LoopbackPorts.free(1).get(0);
         InetAddress host = InetAddress.getByName("localhost");
-        relays.add(
-                new Relay(
-                                new InetSocketAddress(host, port),
-                                new InetSocketAddress("127.0.0.1", target),
-                                roundTrip.dividedBy(2))
-                        .start());
+        proxies.add(
+                FaultProxy.listen(
+                        new InetSocketAddress(host, port),
+                        new InetSocketAddress("127.0.0.1", target),
+                        roundTrip));
         return port;
     }
 
@@ -146,8 +145,6 @@ final class RemoteRepository implements AutoCloseable {
     @Override
     public void close() throws IOException {
         servers.forEach(Process::destroy);
-        for (Relay relay : relays) {
-            relay.close();
-        }
+        proxies.forEach(FaultProxy::close);
     }
 }

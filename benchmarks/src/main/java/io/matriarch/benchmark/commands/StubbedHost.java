@@ -1,9 +1,9 @@
 package io.matriarch.benchmark.commands;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan.Product;
-import io.matriarch.lab.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ record StubbedHost(Lab lab) {
             """;
 
     void install() throws LabException, IOException, InterruptedException {
-        List<Integer> ports = Ports.free(3);
+        List<Integer> ports = LoopbackPorts.free(3);
         run(SETUP.formatted(lab.binaries().postgres(), ports.get(0), ports.get(1), ports.get(2)));
         start("read -r _ <start; echo $$ >pid; exec matriarch etc/matriarch.yml", "daemon.log");
         run("matriarchctl apply demo --force");

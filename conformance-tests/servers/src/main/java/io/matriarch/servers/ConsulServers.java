@@ -1,7 +1,6 @@
 package io.matriarch.servers;
 
 import io.matriarch.conformance.server.LoopbackPorts;
-import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.conformance.tls.LoopbackCertificates;
 import io.matriarch.servercommands.ConsulCommand;
 import io.matriarch.servercommands.ConsulCommand.Ports;
@@ -26,7 +25,7 @@ import java.util.stream.IntStream;
  * One or more Consul servers on loopback. Several servers also get a client agent, as a member has
  * on its host; that agent has the last number. Starting waits until all agents accept writes.
  */
-public final class ConsulServers implements AutoCloseable {
+public final class ConsulServers extends ServerGroup {
     /** Has all permissions on a server from {@link #startWithAcls}. */
     public static final String MANAGEMENT_TOKEN = "aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee";
 
@@ -34,7 +33,6 @@ public final class ConsulServers implements AutoCloseable {
 
     private static final Pattern VOTER = Pattern.compile("\"Voter\":\\s*true");
 
-    private final ServerProcesses processes = new ServerProcesses("consul", this::command);
     private final ConsulCommand consul;
     private final int servers;
     private final String settings;
@@ -51,6 +49,7 @@ public final class ConsulServers implements AutoCloseable {
             String settings,
             String token,
             Optional<LoopbackCertificates> certificates) {
+        super("consul");
         try {
             this.consul = ConsulCommand.of(program);
         } catch (IOException e) {
@@ -115,7 +114,8 @@ public final class ConsulServers implements AutoCloseable {
         return cluster;
     }
 
-    private List<String> command(int agent, Path home) throws IOException {
+    @Override
+    List<String> command(int agent, Path home) throws IOException {
         Path data = home.resolve("data");
         int expected = agent < servers ? servers : 0;
         String json =
@@ -176,23 +176,6 @@ public final class ConsulServers implements AutoCloseable {
 
     public List<Long> serverPids() {
         return processes.pids().subList(0, servers);
-    }
-
-    public void kill(int agent) {
-        processes.kill(agent);
-    }
-
-    public void freeze(int agent) {
-        processes.freeze(agent);
-    }
-
-    public void thaw(int agent) {
-        processes.thaw(agent);
-    }
-
-    /** Starts a killed agent on its old data, and does not wait for it. */
-    public void launchAgain(int agent) {
-        processes.start(agent);
     }
 
     /**
@@ -264,10 +247,5 @@ public final class ConsulServers implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
-    }
-
-    @Override
-    public void close() {
-        processes.close();
     }
 }

@@ -3,17 +3,14 @@ package io.matriarch.servers;
 import io.matriarch.conformance.ThreeServersConformance;
 import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.conformance.server.LoopbackPorts;
-import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.conformance.tls.LoopbackCertificates;
+import io.matriarch.servercommands.ZooKeeperServer;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -30,11 +27,10 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
  * <p>The servers run on the jars of the test's class path, which must have ZooKeeper, metrics-core
  * and snappy-java. Settings are lines of {@code zoo.cfg}, and override the fixture's own.
  */
-public final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
+public final class Ensemble extends ServerGroup implements ThreeServersConformance.Servers {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String HOST = "127.0.0.1";
 
-    private final ServerProcesses processes = new ServerProcesses("zookeeper", this::command);
     private final int servers;
     private final List<String> settings;
 
@@ -48,6 +44,7 @@ public final class Ensemble implements ThreeServersConformance.Servers, AutoClos
     private final List<Integer> ports;
 
     private Ensemble(int servers, List<String> settings, boolean tls) {
+        super("zookeeper");
         this.servers = servers;
         this.settings = settings;
         this.tls = tls;
@@ -146,32 +143,8 @@ public final class Ensemble implements ThreeServersConformance.Servers, AutoClos
         return HOST + ":" + ports.get(tls ? 3 * servers + server : server);
     }
 
-    public List<Long> pids() {
-        return processes.pids();
-    }
-
     public InetSocketAddress address(int server) {
         return new InetSocketAddress(HOST, ports.get(server));
-    }
-
-    @Override
-    public void kill(int server) {
-        processes.kill(server);
-    }
-
-    @Override
-    public void freeze(int server) {
-        processes.freeze(server);
-    }
-
-    @Override
-    public void thaw(int server) {
-        processes.thaw(server);
-    }
-
-    @Override
-    public void launchAgain(int server) {
-        processes.start(server);
     }
 
     @Override
@@ -198,11 +171,7 @@ public final class Ensemble implements ThreeServersConformance.Servers, AutoClos
 
     /** Returns standalone, leader or follower, or nothing if the server does not serve clients. */
     private Optional<String> mode(int server) {
-        return ask(server, "srvr")
-                .lines()
-                .filter(line -> line.startsWith("Mode: "))
-                .map(line -> line.substring("Mode: ".length()).trim())
-                .findFirst();
+        return ZooKeeperServer.mode(ask(server, "srvr"));
     }
 
     /** The version of the jar, such as {@code ZooKeeper 3.9.6}. */
@@ -221,12 +190,8 @@ public final class Ensemble implements ThreeServersConformance.Servers, AutoClos
 
     /** Sends a four-letter command. Returns an empty string if the server does not respond. */
     public String ask(int server, String command) {
-        try (Socket socket = new Socket()) {
-            socket.connect(address(server), 500);
-            socket.setSoTimeout(1_000);
-            socket.getOutputStream().write(command.getBytes(StandardCharsets.US_ASCII));
-            socket.shutdownOutput();
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            return new ZooKeeperServer(ports.get(server)).ask(command, Duration.ofSeconds(1));
         } catch (IOException e) {
             return "";
         }
@@ -242,7 +207,8 @@ public final class Ensemble implements ThreeServersConformance.Servers, AutoClos
         return response.toString();
     }
 
-    private List<String> command(int server, Path home) throws IOException {
+    @Override
+    List<String> command(int server, Path home) throws IOException {
         Files.writeString(home.resolve("myid"), Integer.toString(server + 1));
         Path file = home.resolve("zoo.cfg");
         Files.write(file, configuration(server, home));
@@ -253,7 +219,6 @@ public final class Ensemble implements ThreeServersConformance.Servers, AutoClos
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath(),
-                "-Dzookeeper.admin.enableServer=false",
                 "-Dzookeeper.4lw.commands.whitelist=*",
                 "-Dzookeeper.forceSync=no",
                 QuorumPeerMain.class.getName(),
@@ -262,16 +227,14 @@ public final class Ensemble implements ThreeServersConformance.Servers, AutoClos
 
     private List<String> configuration(int server, Path home) {
         List<String> lines =
-                new ArrayList<>(
-                        List.of(
+                new ZooKeeperServer(ports.get(server))
+                        .configuration(
+                                home,
                                 "tickTime=200",
                                 "initLimit=25",
                                 "syncLimit=5",
                                 "maxSessionTimeout=60000",
-                                "maxClientCnxns=0",
-                                "dataDir=" + home,
-                                "clientPort=" + ports.get(server),
-                                "clientPortAddress=" + HOST));
+                                "maxClientCnxns=0");
         if (servers > 1) {
             for (int i = 0; i < servers; i++) {
                 FaultProxy proxy = proxies.get(List.of(server, i));
@@ -296,7 +259,7 @@ public final class Ensemble implements ThreeServersConformance.Servers, AutoClos
 
     @Override
     public void close() {
-        processes.close();
+        super.close();
         proxies.values().forEach(FaultProxy::close);
     }
 }

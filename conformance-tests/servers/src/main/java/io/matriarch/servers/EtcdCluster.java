@@ -3,7 +3,6 @@ package io.matriarch.servers;
 import io.matriarch.conformance.ThreeServersConformance;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.Programs;
-import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.servercommands.EtcdCommand;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** An etcd cluster of one or more members. Its election timeout is half of etcd's default. */
-public final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseable {
+public final class EtcdCluster extends ServerGroup implements ThreeServersConformance.Servers {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final Pattern VERSION = Pattern.compile("\"version\":\"([^\"]+)\"");
@@ -51,7 +50,6 @@ public final class EtcdCluster implements ThreeServersConformance.Servers, AutoC
                 new Member("[::1]", "[::1]", List.of(), List.of());
     }
 
-    private final ServerProcesses processes = new ServerProcesses("etcd", this::command);
     private final String scheme;
     private final List<Member> members;
     private final List<String> options;
@@ -60,6 +58,7 @@ public final class EtcdCluster implements ThreeServersConformance.Servers, AutoC
     private String tokenSuffix = "";
 
     private EtcdCluster(String scheme, List<Member> members, List<String> options) {
+        super("etcd");
         this.scheme = scheme;
         this.members = members;
         this.options = options;
@@ -124,30 +123,6 @@ public final class EtcdCluster implements ThreeServersConformance.Servers, AutoC
     @Override
     public int size() {
         return members.size();
-    }
-
-    public List<Long> pids() {
-        return processes.pids();
-    }
-
-    @Override
-    public void kill(int member) {
-        processes.kill(member);
-    }
-
-    @Override
-    public void freeze(int member) {
-        processes.freeze(member);
-    }
-
-    @Override
-    public void thaw(int member) {
-        processes.thaw(member);
-    }
-
-    @Override
-    public void launchAgain(int member) {
-        processes.start(member);
     }
 
     /** Starts a killed member on its old data, and waits until it listens. */
@@ -324,7 +299,8 @@ public final class EtcdCluster implements ThreeServersConformance.Servers, AutoC
         return new Etcdctl(url(member));
     }
 
-    private List<String> command(int member, Path home) {
+    @Override
+    List<String> command(int member, Path home) {
         Map<String, String> peers = new LinkedHashMap<>();
         IntStream.range(0, size()).forEach(i -> peers.put("m" + i, peerUrl(i)));
         EtcdCommand etcd = new EtcdCommand("m" + member, home.resolve("data"), url(member), peers);
@@ -347,10 +323,5 @@ public final class EtcdCluster implements ThreeServersConformance.Servers, AutoC
 
     private String commaList(IntFunction<String> ofMember) {
         return IntStream.range(0, size()).mapToObj(ofMember).collect(Collectors.joining(","));
-    }
-
-    @Override
-    public void close() {
-        processes.close();
     }
 }

@@ -4,8 +4,10 @@ import io.matriarch.conformance.proxy.Weather.Fault;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -13,20 +15,18 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One connection through the proxy: a thread for requests, one that reads replies, and one that
  * passes them on, so that a delayed reply does not hold up the reading of the next.
  */
 final class Connection {
-    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final System.Logger LOG = System.getLogger(Connection.class.getName());
     private static final int CHUNK = 16 * 1024;
     private static final int CONNECT_MILLIS = 5_000;
 
-    /** Pieces of replies that wait in the proxy; beyond them the server has to wait. */
-    private static final int WAITING = 64;
+    /** Pieces of replies that can wait in the proxy. They allow 400 MB/s at a latency of 20 ms. */
+    private static final int WAITING = 512;
 
     /** The server gets this long for a held request before it sees that the client has given up. */
     private static final int HEAD_START_MILLIS = 100;
@@ -44,6 +44,7 @@ final class Connection {
     private final Socket client;
     private final Socket server = new Socket();
     private final InetSocketAddress serverAddress;
+    private final long roundTripNanos;
     private final Weather weather;
     private final Set<Connection> all;
     private final BlockingQueue<Piece> replies = new ArrayBlockingQueue<>(WAITING);
@@ -53,9 +54,14 @@ final class Connection {
     private final AtomicInteger requestsToPass = new AtomicInteger();
 
     Connection(
-            Socket client, InetSocketAddress serverAddress, Weather weather, Set<Connection> all) {
+            Socket client,
+            InetSocketAddress serverAddress,
+            Duration roundTrip,
+            Weather weather,
+            Set<Connection> all) {
         this.client = client;
         this.serverAddress = serverAddress;
+        this.roundTripNanos = roundTrip.toNanos();
         this.weather = weather;
         this.all = all;
     }
@@ -85,6 +91,7 @@ final class Connection {
             if (!weather.awaitPassage()) {
                 return;
             }
+            TimeUnit.NANOSECONDS.sleep(roundTripNanos);
             server.connect(serverAddress, CONNECT_MILLIS);
             server.setTcpNoDelay(true);
             client.setTcpNoDelay(true);
@@ -93,7 +100,7 @@ final class Connection {
             forwardRequests();
         } catch (IOException e) {
             // The other side has to see what happened here: a refused or broken connection.
-            LOG.debug("requests to {}: {}", serverAddress, e.getMessage());
+            LOG.log(Level.DEBUG, "requests to {0}: {1}", serverAddress, e.getMessage());
             // Either side may have broken.
             breakOff(Fault.REQUESTS_DROPPED, Fault.REPLIES_DROPPED);
         } catch (InterruptedException e) {
@@ -177,7 +184,7 @@ final class Connection {
             }
             enqueue(new byte[0]);
         } catch (IOException e) {
-            LOG.debug("replies from {}: {}", serverAddress, e.getMessage());
+            LOG.log(Level.DEBUG, "replies from {0}: {1}", serverAddress, e.getMessage());
             breakOff(Fault.REPLIES_DROPPED);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -189,7 +196,7 @@ final class Connection {
     private void enqueue(byte[] bytes) throws InterruptedException {
         Piece piece = new Piece(bytes, System.nanoTime());
         while (!client.isClosed() && !replies.offer(piece, 1, TimeUnit.SECONDS)) {
-            LOG.trace("{} waits for its client", serverAddress);
+            LOG.log(Level.TRACE, "{0} waits for its client", serverAddress);
         }
     }
 
@@ -197,7 +204,9 @@ final class Connection {
         try {
             OutputStream out = client.getOutputStream();
             for (Piece piece = nextPiece(); !piece.isEnd(); piece = nextPiece()) {
-                weather.awaitReplyDelay(piece.readAt());
+                long due = piece.readAt() + roundTripNanos;
+                TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+                weather.awaitReplyDelay(due);
                 if (!delivered(out, piece.bytes())) {
                     return;
                 }
@@ -207,7 +216,11 @@ final class Connection {
                 close();
             }
         } catch (IOException e) {
-            LOG.debug("replies to the client of {}: {}", serverAddress, e.getMessage());
+            LOG.log(
+                    Level.DEBUG,
+                    "replies to the client of {0}: {1}",
+                    serverAddress,
+                    e.getMessage());
             // A held request still arrives. Its thread then sees that the client is gone.
             if (!held) {
                 breakOff(Fault.REQUESTS_DROPPED);
@@ -278,7 +291,7 @@ final class Connection {
         try {
             socket.setSoLinger(true, 0);
         } catch (IOException e) {
-            LOG.debug("socket is closed already: {}", e.getMessage());
+            LOG.log(Level.DEBUG, "socket is closed already: {0}", e.getMessage());
         }
         close(socket);
     }
@@ -293,7 +306,7 @@ final class Connection {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.debug("closing: {}", e.getMessage());
+            LOG.log(Level.DEBUG, "closing: {0}", e.getMessage());
         }
     }
 }

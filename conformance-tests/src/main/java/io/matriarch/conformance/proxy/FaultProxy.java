@@ -3,6 +3,7 @@ package io.matriarch.conformance.proxy;
 import io.matriarch.conformance.proxy.Weather.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -11,11 +12,9 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Forwards TCP connections from a free port of loopback to one server, and spoils them on demand.
+ * Forwards TCP connections to one server, and injects network faults on demand.
  *
  * <p>The faults behave as a network does below TCP. Bytes that meet a black hole arrive when it
  * ends, late and in order, as retransmitted segments would: a request that its sender has given up
@@ -24,16 +23,21 @@ import org.slf4j.LoggerFactory;
  * and end with {@link #close}. Safe for use by any thread.
  */
 public final class FaultProxy implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(FaultProxy.class);
+    // Not SLF4J, because the demo uses the proxy and does not configure logging.
+    private static final System.Logger LOG = System.getLogger(FaultProxy.class.getName());
+
+    private static final int BACKLOG = 200;
 
     private final InetSocketAddress server;
+    private final Duration roundTrip;
     private final ServerSocket listener;
     private final Weather weather = new Weather();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
 
-    private FaultProxy(InetSocketAddress server, ServerSocket listener) {
+    private FaultProxy(InetSocketAddress server, Duration roundTrip, ServerSocket listener) {
         this.server = server;
+        this.roundTrip = roundTrip;
         this.listener = listener;
     }
 
@@ -47,16 +51,28 @@ public final class FaultProxy implements AutoCloseable {
             // Without its name, behind which clients may find another address as well.
             InetAddress loopback =
                     InetAddress.getByAddress(InetAddress.getLoopbackAddress().getAddress());
-            ServerSocket listener = new ServerSocket(0, 0, loopback);
-            FaultProxy proxy = new FaultProxy(server, listener);
-            daemon("proxy-accept", proxy::accept);
-            return proxy;
+            return listen(new InetSocketAddress(loopback, 0), server, Duration.ZERO);
         } catch (IOException e) {
             throw new UncheckedIOException("no free port on loopback", e);
         }
     }
 
-    /** Where clients connect instead of to the server: an address of loopback, without a name. */
+    /**
+     * Starts a proxy on this address, for a server that may be far away.
+     *
+     * @param roundTrip the latency that is added to each new connection and to each reply
+     * @throws IOException if the address cannot be bound
+     */
+    public static FaultProxy listen(
+            InetSocketAddress address, InetSocketAddress server, Duration roundTrip)
+            throws IOException {
+        ServerSocket listener = new ServerSocket(address.getPort(), BACKLOG, address.getAddress());
+        FaultProxy proxy = new FaultProxy(server, roundTrip, listener);
+        daemon("proxy-accept", proxy::accept);
+        return proxy;
+    }
+
+    /** Where clients connect instead of to the server. */
     public InetSocketAddress address() {
         return new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort());
     }
@@ -162,7 +178,7 @@ public final class FaultProxy implements AutoCloseable {
         try {
             listener.close();
         } catch (IOException e) {
-            LOG.warn("could not close the proxy's port: {}", e.getMessage());
+            LOG.log(Level.WARNING, "could not close the port of the proxy: {0}", e.getMessage());
         }
         weather.end();
         reset();
@@ -173,7 +189,8 @@ public final class FaultProxy implements AutoCloseable {
             try {
                 Socket client = listener.accept();
                 accepted.incrementAndGet();
-                Connection connection = new Connection(client, server, weather, connections);
+                Connection connection =
+                        new Connection(client, server, roundTrip, weather, connections);
                 connections.add(connection);
                 if (weather.fault() == Fault.CUT || listener.isClosed()) {
                     connection.reset();
@@ -183,7 +200,7 @@ public final class FaultProxy implements AutoCloseable {
             } catch (IOException e) {
                 // Closing the port ends accept() this way; anything else is worth a line.
                 if (!listener.isClosed()) {
-                    LOG.warn("could not accept a connection: {}", e.getMessage());
+                    LOG.log(Level.WARNING, "could not accept a connection: {0}", e.getMessage());
                 }
             }
         }

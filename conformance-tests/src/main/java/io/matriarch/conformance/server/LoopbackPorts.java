@@ -2,6 +2,7 @@ package io.matriarch.conformance.server;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +15,6 @@ import java.util.concurrent.ThreadLocalRandom;
  * for a server that another process is about to start. Safe for use by any thread.
  */
 public final class LoopbackPorts {
-    // Ports of the distribution's lab claims blocks in the same way, which excludes one of the
-    // other
-    // only while both have the same FIRST and BLOCK; neither module may import the other.
     private static final int FIRST = 10_000;
 
     /** The first that a system usually gives to outgoing connections: gVisor 16000, Linux 32768. */
@@ -89,7 +87,8 @@ public final class LoopbackPorts {
         IOException last = new IOException("no port was tried");
         for (int i = 0; i < BLOCKS; i++) {
             try {
-                return new ServerSocket(FIRST + (start + i) % BLOCKS * BLOCK);
+                return new ServerSocket(
+                        FIRST + (start + i) % BLOCKS * BLOCK, 1, InetAddress.getLoopbackAddress());
             } catch (IOException e) {
                 last = e; // another process has it
             }

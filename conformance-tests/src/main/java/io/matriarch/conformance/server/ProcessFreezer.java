@@ -75,6 +75,11 @@ public final class ProcessFreezer {
         thaw(pid);
     }
 
+    /** Whether the process is frozen or has exited. */
+    public static boolean hasStopped(long pid) {
+        return allThreadsAreIn(STOPPED, pid);
+    }
+
     /** Uses one command, so that all children get the signal at nearly the same time. */
     private static List<ProcessHandle> signalChildren(String name, long parent) {
         List<ProcessHandle> children =

@@ -334,6 +334,22 @@ class FaultProxyTest {
     }
 
     @Test
+    void latencyDelaysTheConnectionAndEachReplyAlsoAfterAFault() throws Exception {
+        Duration roundTrip = Duration.ofMillis(100);
+        InetSocketAddress target = (InetSocketAddress) server.getLocalSocketAddress();
+        InetSocketAddress anyPort = new InetSocketAddress(server.getInetAddress(), 0);
+        long start = System.nanoTime();
+        try (FaultProxy distant = FaultProxy.listen(anyPort, target, roundTrip);
+                Socket socket = connect(distant)) {
+            assertThat(ask(socket, 1)).isEqualTo(1);
+            distant.blackHole();
+            distant.heal();
+            assertThat(ask(socket, 2)).isEqualTo(2);
+        }
+        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(3 * roundTrip.toNanos());
+    }
+
+    @Test
     void aServerThatIsNotThereIsSeenByTheClient() throws Exception {
         ServerSocket nobody = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         int port = nobody.getLocalPort();

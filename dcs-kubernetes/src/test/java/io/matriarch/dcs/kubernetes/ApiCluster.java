@@ -7,6 +7,7 @@ import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.conformance.tls.TestAuthority;
+import io.matriarch.servercommands.KubeApiServerCommand;
 import io.matriarch.servers.EtcdCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +44,7 @@ final class ApiCluster implements AutoCloseable {
         this.serving.addAll(serving);
         this.ports = LoopbackPorts.free(serving.size());
         Files.writeString(
-                folder.resolve("tokens.csv"), Admin.TOKEN + ",admin,1,\"system:masters\"\n");
+                folder.resolve("tokens.csv"), KubeApiServerCommand.adminToken(Admin.TOKEN));
         this.admin = at(0, Admin.TOKEN);
         this.etcd = EtcdCluster.startWithDefaultTimeouts();
     }
@@ -189,25 +190,19 @@ final class ApiCluster implements AutoCloseable {
 
     private List<String> command(int server, Path home) {
         String shown = serving.get(server);
-        return List.of(
-                program,
-                "--etcd-servers=" + etcd.url(0),
-                "--bind-address=" + host,
-                "--secure-port=" + port(server),
-                "--tls-cert-file=" + certificates.file(shown + ".pem"),
-                "--tls-private-key-file=" + certificates.file(shown + ".key"),
-                "--client-ca-file=" + certificates.file("ca.pem"),
-                "--token-auth-file=" + folder.resolve("tokens.csv"),
-                "--authorization-mode=RBAC",
-                "--service-account-issuer=https://kubernetes.default.svc",
-                "--service-account-key-file=" + certificates.file("accounts.key"),
-                "--service-account-signing-key-file=" + certificates.file("accounts.key"),
-                "--service-cluster-ip-range=10.0.0.0/24",
-                // Nobody makes default service accounts, nor lists loopback addresses.
-                "--disable-admission-plugins=ServiceAccount",
-                "--endpoint-reconciler-type=none",
-                "--enable-priority-and-fairness=false",
-                "--profiling=false");
+        return new KubeApiServerCommand(
+                        etcd.url(0),
+                        port(server),
+                        file("tokens.csv"),
+                        certificates.file("accounts.key"))
+                .standaloneLine(
+                        program,
+                        host,
+                        "--tls-cert-file=" + certificates.file(shown + ".pem"),
+                        "--tls-private-key-file=" + certificates.file(shown + ".key"),
+                        "--client-ca-file=" + certificates.file("ca.pem"),
+                        "--enable-priority-and-fairness=false",
+                        "--profiling=false");
     }
 
     /** Waits until each server answers, and its store too. */

@@ -1,8 +1,8 @@
 package io.matriarch.lab;
 
+import io.matriarch.conformance.proxy.FaultProxy;
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ public final class TwoSites implements AutoCloseable {
     private final Lab first;
     private final Lab second;
     private final Duration delay;
-    private final List<Relay> toFirst = new ArrayList<>();
-    private final List<Relay> toSecond = new ArrayList<>();
+    private final List<FaultProxy> toFirst = new ArrayList<>();
+    private final List<FaultProxy> toSecond = new ArrayList<>();
     private List<Integer> portsOfFirst = List.of();
     private List<Integer> portsOfSecond = List.of();
 
@@ -88,18 +88,12 @@ public final class TwoSites implements AutoCloseable {
     }
 
     /** Ports at which the other site reaches these members. */
-    private List<Integer> lay(List<Relay> ways, Lab to) throws LabException {
-        InetAddress here = InetAddress.getLoopbackAddress();
+    private List<Integer> lay(List<FaultProxy> ways, Lab to) throws LabException {
         try {
-            List<Integer> ports = Ports.free(to.members().size());
+            List<Integer> ports = LoopbackPorts.free(to.members().size());
             for (int i = 0; i < ports.size(); i++) {
                 int target = to.members().get(i).publicPostgresPort();
-                ways.add(
-                        new Relay(
-                                        new InetSocketAddress(here, ports.get(i)),
-                                        new InetSocketAddress(here, target),
-                                        delay)
-                                .start());
+                ways.add(LabMember.proxy(ports.get(i), target, delay.multipliedBy(2)));
             }
             return ports;
         } catch (IOException e) {
@@ -177,7 +171,7 @@ public final class TwoSites implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Relay way : Stream.concat(toFirst.stream(), toSecond.stream()).toList()) {
+        for (FaultProxy way : Stream.concat(toFirst.stream(), toSecond.stream()).toList()) {
             way.close();
         }
         try {
