@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.matriarch</groupId>
   <artifactId>matriarch-parent</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Matriarch</name>
   <description>High availability for PostgreSQL</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.matriarch</groupId>
     <artifactId>matriarch-parent</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>matriarch-dcs-common</artifactId>
   <name>Matriarch common code of the DCS backends</name>

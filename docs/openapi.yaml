@@ -2,7 +2,7 @@
 openapi: 3.1.0
 info:
   title: Matriarch REST API
-  version: 0.3.0
+  version: 0.4.0
   description: |
     Health checks, status and administration for one member of a PostgreSQL cluster. The API is compatible with Patroni 4.1.
 

@@ -5,7 +5,7 @@ kind: Kustomization
 images:
   - name: matriarch
     newName: matriarch # your image, including its registry
-    newTag: 0.3.0
+    newTag: 0.4.0
 
 resources:
   - rbac.yaml

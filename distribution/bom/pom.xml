@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.matriarch</groupId>
   <artifactId>matriarch-bom</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Matriarch BOM for plug-ins</name>
   <dependencyManagement>

@@ -12,7 +12,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <matriarch.version>0.3.0</matriarch.version>
+    <matriarch.version>0.4.0</matriarch.version>
     <!-- The folder repo/ of a distribution; the default fits this project inside its examples/. -->
     <matriarch.repository>file://${project.basedir}/../../repo</matriarch.repository>
     <!-- A test that hangs fails by its name, also where nothing can interrupt it. Long: one test plays all histories. -->
