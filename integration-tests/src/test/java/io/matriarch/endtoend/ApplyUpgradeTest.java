@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApplyUpgradeTest {
     private static final List<String> NODES = List.of("node1", "node2", "node3");
     private static final String UPGRADE = "dpkg -i matriarch_*.deb";
+    private static final String VIRTUAL_IP = "192.168.1.100";
     private static final String INSTALL =
             """
             for n in 1 2 3; do
@@ -31,7 +32,7 @@ class ApplyUpgradeTest {
     @Test
     @Tag("long")
     void keepsPostgresRunningWithItsSettings() throws Exception {
-        createRootWith(OldRelease.FOURTH);
+        createRootWith(OldRelease.FOURTH, "");
         try (SshHosts hosts = new SshHosts(directory, root)) {
             hosts.boot(3);
             hosts.admin(SshHosts.installation().get(2) + INSTALL + UPGRADE);
@@ -55,7 +56,7 @@ class ApplyUpgradeTest {
     @Test
     @Tag("long")
     void keepsPostgresRunningAfterTheFirstReleaseWithApply() throws Exception {
-        createRootWith(OldRelease.FIFTH);
+        createRootWith(OldRelease.FIFTH, "");
         try (SshHosts hosts = new SshHosts(directory, root)) {
             hosts.boot(3);
             hosts.admin(SshHosts.installation().get(2) + APPLY);
@@ -73,14 +74,85 @@ class ApplyUpgradeTest {
         }
     }
 
-    private void createRootWith(OldRelease release) throws Exception {
+    @Test
+    @Tag("long")
+    void keepsTheAddressAndTheBackups() throws Exception {
+        createRootWith(OldRelease.SIXTH, "keepalived pgbackrest");
+        try (SshHosts hosts = new SshHosts(directory, root)) {
+            hosts.boot(3);
+            VirtualIpLog address = new VirtualIpLog(hosts, VIRTUAL_IP, NODES);
+            hosts.admin(
+                    SshHosts.installation().get(2).strip()
+                            + " --database shop --backup 192.168.1.20 --virtual-ip "
+                            + VIRTUAL_IP);
+            hosts.admin(APPLY);
+            String oldBackup = hosts.admin("readlink /var/lib/pgbackrest/backup/demo/latest");
+            hosts.admin(shop("create table orders as select generate_series(1, 1000) id"));
+            String primary = hosts.primary();
+            hosts.sql(primary, "select pg_create_restore_point('before')");
+            address.isOn(primary);
+            Chores chores = new Chores(hosts);
+            List<String> before = servers(hosts);
+            hosts.admin(UPGRADE);
+            for (String name : NODES) {
+                hosts.on(name, UPGRADE);
+            }
+
+            assertThat(chores.apply("")).contains("restart the daemon of " + primary);
+
+            assertThat(servers(hosts)).isEqualTo(before);
+            address.isOn(primary);
+            hosts.admin(shop("delete from orders"));
+            assertThat(restoredOrders(hosts, oldBackup)).isEqualTo("1000");
+            chores.failOver();
+            address.isOn(hosts.primary());
+            hosts.admin(shop("insert into orders values (1)"));
+            assertThat(hosts.admin(CTL + "restore demo --test --backup " + oldBackup))
+                    .contains("The restore test has passed");
+        }
+    }
+
+    /** Runs a statement with the connection string that {@code apply} has saved. */
+    private static String shop(String statement) {
+        return "grep -F @%s: demo/shop.uri && psql \"$(<demo/shop.uri)\" -c '%s'"
+                .formatted(VIRTUAL_IP, statement);
+    }
+
+    private static String restoredOrders(SshHosts hosts, String backup) throws Exception {
+        String primary = hosts.primary();
+        String standby = NODES.stream().filter(it -> !it.equals(primary)).findFirst().orElseThrow();
+        hosts.admin(
+                CTL
+                        + "restore demo --force --to-name before --backup %s --member %s"
+                                .formatted(backup, standby));
+        String count =
+                hosts.on(
+                        standby,
+                        "cd /; runuser -u postgres -- psql -At -h /var/lib/postgresql/demo.restore/run -c 'select count(*) from orders' shop");
+        hosts.admin(CTL + "restore demo --discard --force");
+        return count;
+    }
+
+    private void createRootWith(OldRelease release, String packages) throws Exception {
         Files.copy(new Release(release.packages()).file(".deb"), root.resolve("old.deb"));
         BareMachines.createRoot(
                 root,
-                SshHosts.SSH + SshHosts.installation().get(0) + "apt-get install -y /old.deb");
+                SshHosts.SSH
+                        + SshHosts.installation().get(0)
+                        + "apt-get install -y /old.deb "
+                        + packages);
     }
 
+    /** What the servers and the members' files say. */
     private static List<String> state(SshHosts hosts) throws Exception {
+        List<String> state = servers(hosts);
+        for (String name : NODES) {
+            state.add(hosts.on(name, "cat /etc/matriarch/{matriarch.yml,member.pem}"));
+        }
+        return state;
+    }
+
+    private static List<String> servers(SshHosts hosts) throws Exception {
         List<String> state =
                 new ArrayList<>(List.of(hosts.admin(CTL + "show-config; cat demo/ca.crt")));
         for (String name : NODES) {
@@ -88,7 +160,6 @@ class ApplyUpgradeTest {
                     hosts.sql(
                             name,
                             "select pg_postmaster_start_time(), pg_is_in_recovery(); show effective_cache_size; select rolpassword from pg_authid order by oid"));
-            state.add(hosts.on(name, "cat /etc/matriarch/{matriarch.yml,member.pem}"));
         }
         return state;
     }
