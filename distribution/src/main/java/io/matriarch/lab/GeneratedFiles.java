@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,10 +49,15 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
         // A null removes the setting.
         Map<String, Object> plainHttp =
                 Map.of("restapi", Collections.singletonMap("certfile", null));
-        write(
-                Map.of("loop_wait", plan.loopWait(), "retry_timeout", plan.retryTimeout()),
-                List.of(TTL, ctl, plainHttp),
-                ctl);
+        Map<String, Object> dynamic = new LinkedHashMap<>();
+        dynamic.put("loop_wait", plan.loopWait());
+        dynamic.put("retry_timeout", plan.retryTimeout());
+        if (plan.proxies()) {
+            // The proxies do not block a member's own requests to the other members, so a leader
+            // that is cut off would stay the leader in failsafe mode.
+            dynamic.put("failsafe_mode", false);
+        }
+        write(dynamic, List.of(TTL, ctl, plainHttp), ctl);
     }
 
     /** Keeps all TLS settings. Matriarch also keeps the generated lease, which Patroni lacks. */
