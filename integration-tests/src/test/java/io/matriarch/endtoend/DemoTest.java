@@ -68,14 +68,48 @@ class DemoTest {
         runsOn(store);
     }
 
-    private void runsOn(LabPlan.Store store) throws Exception {
-        Course.assumePostgres();
+    /** The suite {@code packages} runs the drill on embedded Raft. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "RAFT")
+    @Tag("long")
+    void theDrillReplacesAnIsolatedPrimary(LabPlan.Store store) throws Exception {
         assumeServersOf(store);
-        runsAndLeavesNothing("--dcs", store.name().toLowerCase(Locale.ROOT));
+        Path log = logs.resolve("drill.log");
+        Process drill = startDemo(log, "--drill", "--dcs", optionValue(store));
+        try {
+            polling().until(() -> !drill.isAlive());
+        } finally {
+            stop(drill);
+        }
+        assertThat(Files.readString(log))
+                .contains("primary's network cut", "lost: 0\n", "no split-brain");
+        assertThat(drill.exitValue()).isZero();
     }
 
-    /** Skips the test if the DCS server is not installed. */
+    private void runsOn(LabPlan.Store store) throws Exception {
+        assumeServersOf(store);
+        runsAndLeavesNothing("--dcs", optionValue(store));
+    }
+
+    private static String optionValue(LabPlan.Store store) {
+        return store.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static Process startDemo(Path log, String... options) throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(Course.home().resolve("bin/matriarch").toString(), "demo");
+        builder.command().addAll(List.of(options));
+        return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    }
+
+    private static void stop(Process demo) {
+        demo.destroy();
+        polling().until(() -> !demo.isAlive());
+    }
+
+    /** Skips the test if PostgreSQL or the DCS server is not installed. */
     private static void assumeServersOf(LabPlan.Store store) throws IOException {
+        Course.assumePostgres();
         try (Lab lab = Lab.prepare(LabPlan.three().on(store), Course.home())) {
             if (NEED_ETCD.contains(store)) {
                 lab.binaries().etcdCommand(lab.directory(), "", "");
@@ -88,10 +122,7 @@ class DemoTest {
     private void runsAndLeavesNothing(String... options) throws Exception {
         Course.assumePostgres();
         Path log = logs.resolve("demo.log");
-        ProcessBuilder builder =
-                new ProcessBuilder(Course.home().resolve("bin/matriarch").toString(), "demo");
-        builder.command().addAll(List.of(options));
-        Process demo = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process demo = startDemo(log, options);
         Path directory;
         try {
             polling()
@@ -101,8 +132,7 @@ class DemoTest {
             assertInstructionsWork(output);
             assertThat(directory).isDirectory();
         } finally {
-            demo.destroy();
-            polling().until(() -> !demo.isAlive());
+            stop(demo);
         }
         assertThat(Files.readString(log))
                 .containsOnlyOnce("Member  Host")
