@@ -39,9 +39,7 @@ class ApplyUpgradeTest {
             assertThat(hosts.admin(APPLY)).doesNotContain("install the files", "Change on");
             Chores chores = new Chores(hosts);
             List<String> before = state(hosts);
-            for (String name : NODES) {
-                hosts.on(name, UPGRADE);
-            }
+            upgradePackages(hosts);
 
             chores.killIn("restart the daemon", "");
             assertThat(chores.apply("")).contains("restart the daemon of " + hosts.primary());
@@ -63,9 +61,7 @@ class ApplyUpgradeTest {
             Chores chores = new Chores(hosts);
             List<String> before = state(hosts);
             hosts.admin(UPGRADE);
-            for (String name : NODES) {
-                hosts.on(name, UPGRADE);
-            }
+            upgradePackages(hosts);
 
             assertThat(chores.apply("")).contains("restart the daemon of " + hosts.primary());
 
@@ -94,9 +90,7 @@ class ApplyUpgradeTest {
             Chores chores = new Chores(hosts);
             List<String> before = servers(hosts);
             hosts.admin(UPGRADE);
-            for (String name : NODES) {
-                hosts.on(name, UPGRADE);
-            }
+            upgradePackages(hosts);
 
             assertThat(chores.apply("")).contains("restart the daemon of " + primary);
 
@@ -109,6 +103,12 @@ class ApplyUpgradeTest {
             hosts.admin(shop("insert into orders values (1)"));
             assertThat(hosts.admin(CTL + "restore demo --test --backup " + oldBackup))
                     .contains("The restore test has passed");
+        }
+    }
+
+    private static void upgradePackages(SshHosts hosts) throws Exception {
+        for (String name : NODES) {
+            hosts.on(name, UPGRADE);
         }
     }
 
