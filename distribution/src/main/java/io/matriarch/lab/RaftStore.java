@@ -1,7 +1,6 @@
 package io.matriarch.lab;
 
 import io.matriarch.conformance.server.LoopbackPorts;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,7 @@ final class RaftStore implements LabStore {
     private final String password;
     private final Map<String, Integer> ports = new TreeMap<>();
 
-    RaftStore(Scratch scratch, String password, List<String> members) throws IOException {
+    RaftStore(Scratch scratch, String password, List<String> members) {
         this.scratch = scratch;
         this.password = password;
         List<Integer> free = new ArrayList<>(LoopbackPorts.free(members.size()));

@@ -27,8 +27,7 @@ final class TlsEtcdStore implements LabStore {
     private final Map<String, Listeners> ports = new LinkedHashMap<>();
     private final Map<String, Process> servers = new LinkedHashMap<>();
 
-    TlsEtcdStore(Binaries binaries, Children children, Scratch scratch, List<String> members)
-            throws IOException {
+    TlsEtcdStore(Binaries binaries, Children children, Scratch scratch, List<String> members) {
         this.binaries = binaries;
         this.children = children;
         this.scratch = scratch;
