@@ -170,8 +170,14 @@ public final class Network implements AutoCloseable {
     public Process start(
             String host, List<String> command, Map<String, String> environment, Path log)
             throws IOException {
+        return start(on(host, command), environment, log);
+    }
+
+    /** Starts a command line that contains the result of {@link #on}. */
+    public Process start(List<String> commandLine, Map<String, String> environment, Path log)
+            throws IOException {
         ProcessBuilder builder =
-                new ProcessBuilder(on(host, command))
+                new ProcessBuilder(commandLine)
                         .redirectErrorStream(true)
                         .redirectInput(new File("/dev/null"))
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

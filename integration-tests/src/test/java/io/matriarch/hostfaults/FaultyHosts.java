@@ -83,10 +83,24 @@ final class FaultyHosts {
 
     /** Starts a command as the user of the servers. */
     Process start(String host, List<String> command, String log) throws IOException {
+        return network.start(commandLine(host, command), environment(host), scratch.file(log));
+    }
+
+    /** Starts a command as the user of the servers, in the host's control group. */
+    Process startService(String host, List<String> command, String log) throws IOException {
+        // The group comes first, because "ip netns exec" hides /sys/fs/cgroup.
+        List<String> commandLine = cgroup(host).inside(commandLine(host, command));
+        return network.start(commandLine, environment(host), scratch.file(log));
+    }
+
+    private List<String> commandLine(String host, List<String> command) {
         List<String> words = new ArrayList<>(disk(host).commandPrefix());
         words.addAll(account.command(command));
-        Map<String, String> environment = Map.of("HOME", disk(host).directory().toString());
-        return network.start(host, words, environment, scratch.file(log));
+        return network.on(host, words);
+    }
+
+    private Map<String, String> environment(String host) {
+        return Map.of("HOME", disk(host).directory().toString());
     }
 
     /** Starts to write and flush one block, in the way that a server would. */

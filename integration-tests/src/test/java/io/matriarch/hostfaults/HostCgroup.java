@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -36,11 +37,18 @@ final class HostCgroup implements AutoCloseable {
         }
     }
 
-    /** Call this right after the start, because only later children inherit the group. */
-    void add(Process process) throws IOException {
+    /**
+     * Returns a command line that enters the group and then runs the command. If the process were
+     * moved after its start, its first children could stay outside.
+     */
+    List<String> inside(List<String> command) {
+        List<String> words = new ArrayList<>();
         for (Path directory : directories()) {
-            Files.writeString(directory.resolve("cgroup.procs"), Long.toString(process.pid()));
+            String members = directory.resolve("cgroup.procs").toString();
+            words.addAll(List.of("sh", "-c", "echo $$ > \"$0\" && exec \"$@\"", members));
         }
+        words.addAll(command);
+        return words;
     }
 
     void limitCpu(int percentOfCore) throws IOException {

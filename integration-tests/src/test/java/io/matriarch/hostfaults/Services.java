@@ -33,8 +33,7 @@ final class Services {
         }
 
         void start() throws IOException {
-            process = hosts.start(host, command, host + "-" + name + ".log");
-            hosts.cgroup(host).add(process);
+            process = hosts.startService(host, command, host + "-" + name + ".log");
             restartAt = Optional.empty();
             stopped = false;
         }
