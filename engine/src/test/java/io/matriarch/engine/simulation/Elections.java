@@ -4,10 +4,12 @@ import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,8 +40,8 @@ final class Elections implements Observer {
     private final Map<Node, Long> fetchingSince = new HashMap<>();
     private final Map<Node, Set<Node>> silentAtPromotion = new HashMap<>();
 
-    /** When each promotion since the last new primary began. */
-    private final Map<Node, Long> promotionBeganAt = new HashMap<>();
+    /** The promotions that began since the last new primary. A member can have several. */
+    private final List<Promotion> promotions = new ArrayList<>();
 
     private final Set<Node> forced = new HashSet<>();
     private final RecoveringLeader recovering;
@@ -65,6 +67,9 @@ final class Elections implements Observer {
 
     /** The WAL of each running standby at one time. */
     private record Sample(long at, Map<Node, WalEnd> standbys) {}
+
+    /** The start of a promotion, with the members that did not respond to the winner then. */
+    private record Promotion(Node winner, long beganAt, Set<Node> silent) {}
 
     Elections(Cluster cluster) {
         this.cluster = cluster;
@@ -177,7 +182,6 @@ final class Elections implements Observer {
         if (action instanceof PostgresAction.FetchWal) {
             fetchingSince.putIfAbsent(node, world.nanos());
         } else if (action instanceof PostgresAction.Promote) {
-            promotionBeganAt.put(node, world.nanos());
             unknownAtPromotion.put(
                     node,
                     unknownAtElection.getOrDefault(node, Set.of()).stream()
@@ -188,6 +192,7 @@ final class Elections implements Observer {
                     cluster.nodes().stream()
                             .filter(other -> !responds(node, other))
                             .collect(Collectors.toSet()));
+            promotions.add(new Promotion(node, world.nanos(), silentAtPromotion.get(node)));
         }
     }
 
@@ -204,7 +209,7 @@ final class Elections implements Observer {
         silentAtPromotion.remove(primary);
         unknownAtElection.remove(primary);
         unknownAtPromotion.remove(primary);
-        promotionBeganAt.clear();
+        promotions.clear();
         fetchingSince.clear();
         forced.removeIf(node -> !node.server().isBeingPromoted());
     }
@@ -272,6 +277,10 @@ final class Elections implements Observer {
      */
     boolean isRollbackUndetectable(Node winner, long time) {
         Set<Node> silent = silentAtPromotion.getOrDefault(winner, Set.of());
+        return isRollbackUndetectable(winner, silent, time);
+    }
+
+    private boolean isRollbackUndetectable(Node winner, Set<Node> silent, long time) {
         return rolledBackAt > time
                 && cluster.nodes().stream()
                         .filter(
@@ -283,12 +292,13 @@ final class Elections implements Observer {
     }
 
     /**
-     * The same for an earlier winner whose promotion did not finish. Its term has abandoned the
-     * timelines that it could not know, and later elections follow that term.
+     * Whether the rollback was undetectable in a promotion that did not finish, even by the same
+     * member. Its term has abandoned the timelines that it could not know, and later elections
+     * follow that term.
      */
-    boolean wasRollbackUndetectableEarlier(Node winner, long time) {
-        return promotionBeganAt.entrySet().stream()
-                .filter(began -> began.getKey() != winner && began.getValue() > rolledBackAt)
-                .anyMatch(began -> isRollbackUndetectable(began.getKey(), time));
+    boolean wasRollbackUndetectableEarlier(long time) {
+        return promotions.stream()
+                .filter(it -> it.beganAt() > rolledBackAt)
+                .anyMatch(it -> isRollbackUndetectable(it.winner(), it.silent(), time));
     }
 }

@@ -94,8 +94,7 @@ final class LossExemptions implements Observer {
         }
         boolean undetectable =
                 elections.isRollbackUndetectable(loss.primary(), loss.batch().firstAt)
-                        || elections.wasRollbackUndetectableEarlier(
-                                loss.primary(), loss.batch().firstAt)
+                        || elections.wasRollbackUndetectableEarlier(loss.batch().firstAt)
                         || promise.isOverwrittenByStaleMember()
                                 && asynchronousExemption(loss).isPresent();
         return Optional.of(Assumption.UNDETECTABLE_DCS_ROLLBACK).filter(any -> undetectable);
