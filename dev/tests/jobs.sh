@@ -15,7 +15,10 @@ say_if_quiet() {
     say "still running: ${names%, }"
 }
 
-maven() { mvn -B -Dstyle.color=never "$@" </dev/null; }
+# Tests send SIGHUP to daemons. Under nohup, a JVM would inherit that the signal is ignored, and could not handle it.
+with_sighup=(env --default-signal=HUP)
+
+maven() { "${with_sighup[@]}" mvn -B -Dstyle.color=never "$@" </dev/null; }
 
 # start_job LOG COMMAND...: runs the command in its own process group, so that it can be stopped with all of its children.
 # Sets $job to its process ID.

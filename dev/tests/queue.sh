@@ -39,9 +39,9 @@ run_junit() {
     fi
     [ "$module" != integration-tests ] || options+=("-Dmatriarch.home=$home")
     cd "$module" || return
-    exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -ea -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Djava.io.tmpdir=$scratch" \
-        "-Dconformance.commit=$commit" "-Dconformance.plugin.version=$version" "-Dconformance.kit.version=$version" \
-        "${test_options[@]}" "${options[@]}" \
+    exec "${with_sighup[@]}" "${JAVA_HOME:+$JAVA_HOME/bin/}java" -ea -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+        "-Djava.io.tmpdir=$scratch" "-Dconformance.commit=$commit" "-Dconformance.plugin.version=$version" \
+        "-Dconformance.kit.version=$version" "${test_options[@]}" "${options[@]}" \
         -cp "$PWD/target/test-classes:$PWD/target/classes:$(<target/test.classpath)" \
         org.junit.platform.console.ConsoleLauncher execute --disable-banner --disable-ansi-colors --details=summary \
         --config junit.jupiter.execution.timeout.testable.method.default=10m \

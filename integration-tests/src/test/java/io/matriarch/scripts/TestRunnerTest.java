@@ -19,6 +19,7 @@ class TestRunnerTest {
             """
             sleep "${DURATION:-0}"
             [ -z "${CRASH-}" ] || exit "$CRASH"
+            [ -z "${NEEDS_SIGHUP-}" ] || ! sh -c 'kill -HUP $$' || exit 1
             failures=0 skipped=0
             case ${OUTCOME-} in '<failure'*) failures=1 ;; '<skipped'*) skipped=1 ;; esac
             mkdir -p "$1"
@@ -154,6 +155,13 @@ class TestRunnerTest {
     void aJvmThatExitsWithoutAReportFailsTheRun(int code) throws Exception {
         assertThat(tree.run("CRASH=" + code + " ./test quick").output())
                 .contains("FAILED: postgres did not complete", "no test of the queue \"cpu\" ran");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"quick", "long first"})
+    void testsReceiveSighupUnderNohup(String arguments) throws Exception {
+        assertThat(tree.run("NEEDS_SIGHUP=yes nohup ./test " + arguments).lastLine())
+                .isEqualTo("2 passed, 0 failed, 0 skipped");
     }
 
     @Test
