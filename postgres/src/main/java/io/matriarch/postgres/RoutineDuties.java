@@ -117,7 +117,7 @@ record RoutineDuties(
         repair.run(
                 cycle.settings(),
                 reconnector.receiver().filter(ServerProcess::alive),
-                heartbeat.activity().filter(it -> it.walReceiver() != 0).isPresent(),
+                heartbeat.activity(),
                 status().filter(PostgresStatus::replayPaused).isPresent());
         if (cycle.view().isPresent()) {
             status().ifPresent(

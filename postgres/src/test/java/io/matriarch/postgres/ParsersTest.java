@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What PostgreSQL's files and tools say, and what is written for them. */
 class ParsersTest {
@@ -123,6 +125,28 @@ class ParsersTest {
         assertThat(ConnInfo.read("host='a b' port = 5433"))
                 .containsEntry("host", "a b")
                 .containsEntry("port", "5433");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    host=a port=1                   | a:1     | false
+                    host=a port=1                   | b:1     | true
+                    host=a port=1                   | a:2     | true
+                    host=a hostaddr=10.0.0.1 port=1 | a:1     | false
+                    host=a,b port=1                 | b:1     | false
+                    host=a,b port=1,2               | b:1     | true
+                    host=a,b port=,2                | b:2     | false
+                    host=a,b port=,                 | c:1     | true
+                    host=::1 port=1                 | [::1]:1 | false
+                    service=upstream                | a:1     | false
+                    postgres://b:2/postgres         | a:1     | false
+                    ''                              | a:1     | true
+                    """)
+    void aConnectionStringExcludesOtherAddresses(String text, String address, boolean excluded) {
+        assertThat(ConnInfo.excludes(text, address)).isEqualTo(excluded);
     }
 
     @Test

@@ -14,27 +14,34 @@ import java.util.Set;
  *
  * <p>A WAL receiver has no timeout for its login. If it is terminated, PostgreSQL starts another.
  *
+ * <p>PostgreSQL can miss a new {@code primary_conninfo} while its WAL receiver changes timelines.
+ * That receiver then stays connected to the former upstream.
+ *
  * <p>Replay pauses if the primary has raised a parameter such as {@code max_connections}. If it is
  * resumed, the server exits, and its next start takes the higher value from pg_control. A pause by
  * the operator is left alone.
  *
  * @param connections of the WAL receiver that has waited for its login since {@code waitingSince}
  * @param terminated how many WAL receivers were terminated since one has logged in
+ * @param wrongUpstreamSince empty unless {@link Facts#wrongUpstream} holds
  */
 public record StalledStandby(
         List<Repair> repairs,
         Set<String> connections,
         long waitingSince,
         int terminated,
+        OptionalLong wrongUpstreamSince,
         OptionalLong pausedSince) {
     public static final StalledStandby INITIAL =
-            new StalledStandby(List.of(), Set.of(), 0, 0, OptionalLong.empty());
+            new StalledStandby(
+                    List.of(), Set.of(), 0, 0, OptionalLong.empty(), OptionalLong.empty());
 
     /** A rolling restart reaches the standby in this time. */
     private static final int PAUSE_CYCLES = 6;
 
     public enum Repair {
         TERMINATE_RECEIVER,
+        DISCONNECT_WRONG_UPSTREAM,
         RESUME_REPLAY
     }
 
@@ -43,6 +50,8 @@ public record StalledStandby(
      * @param connections identify the established connections of a WAL receiver that has not. One
      *     that is still connecting has none: it gives up by itself, and only then tries the next
      *     host
+     * @param wrongUpstream the WAL receiver is connected to a server that is not in {@code
+     *     primary_conninfo}
      * @param limitsTooLow replay is paused, and a parameter is lower than on the primary
      */
     public record Facts(
@@ -50,7 +59,18 @@ public record StalledStandby(
             Settings settings,
             boolean loggedIn,
             Set<String> connections,
-            boolean limitsTooLow) {}
+            boolean wrongUpstream,
+            boolean limitsTooLow) {
+
+        /** Since when a condition holds; empty if it does not. */
+        private OptionalLong since(boolean holds, OptionalLong before) {
+            return holds ? OptionalLong.of(before.orElse(now)) : OptionalLong.empty();
+        }
+
+        private boolean hasLasted(OptionalLong since, Duration time) {
+            return since.isPresent() && now - since.getAsLong() >= time.toNanos();
+        }
+    }
 
     public StalledStandby next(Facts facts) {
         if (facts.settings().pause()) {
@@ -64,15 +84,15 @@ public record StalledStandby(
             due.add(Repair.TERMINATE_RECEIVER);
             count++;
         }
-        OptionalLong paused =
-                facts.limitsTooLow()
-                        ? OptionalLong.of(pausedSince.orElse(facts.now()))
-                        : OptionalLong.empty();
-        if (facts.now() - paused.orElse(facts.now())
-                >= facts.settings().loopWait().multipliedBy(PAUSE_CYCLES).toNanos()) {
+        OptionalLong wrong = facts.since(facts.wrongUpstream(), wrongUpstreamSince);
+        if (facts.hasLasted(wrong, facts.settings().retryTimeout())) {
+            due.add(Repair.DISCONNECT_WRONG_UPSTREAM);
+        }
+        OptionalLong paused = facts.since(facts.limitsTooLow(), pausedSince);
+        if (facts.hasLasted(paused, facts.settings().loopWait().multipliedBy(PAUSE_CYCLES))) {
             due.add(Repair.RESUME_REPLAY);
         }
-        return new StalledStandby(due, facts.connections(), since, count, paused);
+        return new StalledStandby(due, facts.connections(), since, count, wrong, paused);
     }
 
     /** Each WAL receiver gets more time than the last, because logins may only be slow. */

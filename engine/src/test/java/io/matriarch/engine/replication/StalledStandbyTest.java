@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StalledStandbyTest {
     /**
      * Each letter is a cycle of 10 s. A lowercase letter is a connection that waits for its login,
-     * S a streaming standby, and L a limit that is too low. A repair is shown by its initial.
+     * S a streaming standby, W one with the wrong upstream, and L a limit that is too low. A repair
+     * is shown by its initial.
      */
     @ParameterizedTest
     @CsvSource({
@@ -22,9 +23,11 @@ class StalledStandbyTest {
         "aaabbbbb, false, ..T....T",
         "aaaSbbb, false, ..T...T",
         "------, false, ......",
+        "WWS, false, .D.",
+        "WSWSW, false, .....",
         "LLLLLLL, false, ......R",
         "LLLSLLLL, false, ........",
-        "aaaLLLLLLL, true, .........."
+        "aaaWWLLLLLLL, true, ............"
     })
     void repairsOnlyWhatHasLasted(String cycles, boolean paused, String expected) {
         Settings settings = DynamicConfig.settings(Map.of("pause", paused)).settings();
@@ -37,7 +40,12 @@ class StalledStandbyTest {
             decision =
                     decision.next(
                             new StalledStandby.Facts(
-                                    now, settings, cycle == 'S', connections, cycle == 'L'));
+                                    now,
+                                    settings,
+                                    cycle == 'S' || cycle == 'W',
+                                    connections,
+                                    cycle == 'W',
+                                    cycle == 'L'));
             repairs.append(
                     decision.repairs().isEmpty()
                             ? '.'

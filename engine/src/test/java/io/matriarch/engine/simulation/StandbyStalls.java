@@ -65,11 +65,18 @@ final class StandbyStalls {
         StalledStandby next =
                 last.next(
                         new StalledStandby.Facts(
-                                now, settings, server.isConnected(), hungLogin, limitsTooLow));
+                                now,
+                                settings,
+                                server.isConnected(),
+                                hungLogin,
+                                false,
+                                limitsTooLow));
         for (StalledStandby.Repair repair : next.repairs()) {
             world.trace(server.name(), "repair: " + repair);
             switch (repair) {
                 case TERMINATE_RECEIVER -> hungLogin = Set.of();
+                case DISCONNECT_WRONG_UPSTREAM ->
+                        throw new AssertionError("the model's standby always follows its settings");
                 case RESUME_REPLAY -> server.crash();
             }
         }

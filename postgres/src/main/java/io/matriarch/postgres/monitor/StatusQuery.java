@@ -8,6 +8,7 @@ import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -109,7 +110,8 @@ final class StatusQuery {
                 AND pg_catalog.concat(pg_catalog.current_setting('archive_command'),
                                       pg_catalog.current_setting('archive_library', true)) <> '',
               wr.pid,
-              pg_catalog.current_setting('recovery_min_apply_delay') <> '0', %4$s
+              pg_catalog.current_setting('recovery_min_apply_delay') <> '0',
+              wr.sender_host, wr.sender_port, %4$s
             FROM st CROSS JOIN pg_catalog.pg_stat_get_wal_receiver() wr
             CROSS JOIN LATERAL (
               SELECT pg_catalog.bool_or(a.wait_event <> 'SyncRep') AS for_flush,
@@ -194,15 +196,22 @@ final class StatusQuery {
                         row.getInt(16),
                         Optional.empty(),
                         SlotColumns.read(row));
+        String connInfo = Optional.ofNullable(row.getString(13)).orElse("");
+        String senderPort = row.getString(28);
+        Optional<String> sender =
+                Optional.ofNullable(row.getString(27))
+                        .filter(host -> senderPort != null)
+                        .map(host -> ConnInfo.addresses(host, senderPort));
         return new Answer(
                 status,
-                Optional.ofNullable(row.getString(13)).orElse(""),
+                connInfo,
                 Optional.ofNullable(row.getString(14)).orElse(""),
                 new Activity(
                         System.nanoTime(),
                         commits(row.getString(23)),
                         row.getBoolean(24),
                         row.getLong(25),
+                        sender.filter(address -> ConnInfo.excludes(connInfo, address)),
                         row.getBoolean(26)));
     }
 

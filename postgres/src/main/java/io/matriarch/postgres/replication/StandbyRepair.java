@@ -6,6 +6,7 @@ import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.replication.BlockedReplay;
 import io.matriarch.engine.replication.StalledStandby;
 import io.matriarch.postgres.conf.StandbyMinimums;
+import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.Sockets;
@@ -38,14 +39,19 @@ public final class StandbyRepair {
     }
 
     /**
-     * @param loggedIn whether the last observation has found a row in {@code pg_stat_wal_receiver}
+     * @param activity from the last observation, which can be older than the WAL receiver
      */
     public void run(
             Settings settings,
             Optional<ServerProcess> receiver,
-            boolean loggedIn,
+            Optional<Activity> activity,
             boolean replayPaused)
             throws SQLException {
+        boolean loggedIn = activity.filter(it -> it.walReceiver() != 0).isPresent();
+        Optional<String> wrongUpstream =
+                receiver.flatMap(
+                                process -> activity.filter(it -> it.walReceiver() == process.pid()))
+                        .flatMap(Activity::wrongUpstream);
         Map<String, String> needed =
                 replayPaused && !settings.pause() ? neededParameters() : Map.of();
         Set<String> connections =
@@ -61,11 +67,18 @@ public final class StandbyRepair {
                                 settings,
                                 loggedIn,
                                 connections,
+                                wrongUpstream.isPresent(),
                                 !needed.isEmpty()));
         if (decision.repairs().contains(StalledStandby.Repair.TERMINATE_RECEIVER)) {
             LOG.warn(
                     "the WAL receiver has received no response to its login for {} s; restarting it",
                     timeout.toSeconds());
+            installation.get().commands().signal("TERM", receiver.orElseThrow().pid());
+        }
+        if (decision.repairs().contains(StalledStandby.Repair.DISCONNECT_WRONG_UPSTREAM)) {
+            LOG.warn(
+                    "the WAL receiver is still connected to {}, which is not in primary_conninfo; restarting it",
+                    wrongUpstream.orElseThrow());
             installation.get().commands().signal("TERM", receiver.orElseThrow().pid());
         }
         if (decision.repairs().contains(StalledStandby.Repair.RESUME_REPLAY)) {

@@ -114,13 +114,26 @@ public final class ConnInfo {
      */
     public static String addresses(String hosts, String ports) {
         String[] names = hosts.split(",");
-        String[] numbers = ports.split(",");
+        String[] numbers = ports.split(",", -1);
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < names.length; i++) {
             String name = names[i].contains(":") ? "[" + names[i] + "]" : names[i];
             addresses.add(name + ":" + numbers[numbers.length == names.length ? i : 0]);
         }
         return String.join(",", addresses);
+    }
+
+    /**
+     * Whether a connection string cannot lead to this {@code host:port}. False if the string leaves
+     * the host or the port to a service file or a default, or is a URL.
+     */
+    public static boolean excludes(String text, String address) {
+        Map<String, String> values = read(text);
+        if (!values.containsKey("host") || !values.containsKey("port")) {
+            return text.isEmpty();
+        }
+        return !List.of(addresses(values.get("host"), values.get("port")).split(","))
+                .contains(address);
     }
 
     /** A URL for each address of one that may have several. */

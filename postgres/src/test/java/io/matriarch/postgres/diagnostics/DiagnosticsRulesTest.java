@@ -97,7 +97,7 @@ class DiagnosticsRulesTest {
     }
 
     private static Activity sample(int second, String... commits) {
-        return new Activity(second * SECOND, List.of(commits), false, 0, false);
+        return new Activity(second * SECOND, List.of(commits), false, 0, Optional.empty(), false);
     }
 
     private static WaitingCommits waiting(int sessions, int seconds) {

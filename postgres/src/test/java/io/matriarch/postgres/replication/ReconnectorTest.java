@@ -127,6 +127,45 @@ class ReconnectorTest {
         }
     }
 
+    /** PostgreSQL misses a reload while its WAL receiver waits at the end of a timeline. */
+    @Test
+    @Tag("long")
+    void aReceiverThatKeepsItsFormerUpstreamIsRestarted() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            b.useSlots = false;
+            b.parameters.put("wal_retrieve_retry_interval", "5min");
+            b.reopen();
+            a.bootstrap();
+            b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            b.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "test"));
+            // Recovery sleeps at the latest at the third timeline switch in a row.
+            for (int i = 0; i < 3; i++) {
+                a.mustRun(new PostgresAction.Follow(Optional.empty()));
+                a.mustRun(new PostgresAction.Promote(0));
+            }
+            b.mustRun(new PostgresAction.Follow(Optional.of(a.upstream())));
+            String sleeping =
+                    "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'RecoveryRetrieveRetryInterval'";
+            eventually().until(() -> b.sql(sleeping).equals("1"));
+
+            String otherAddress = "postgres://localhost:" + a.port + "/postgres";
+            b.mustRun(new PostgresAction.Follow(Optional.of(new Upstream("a", otherAddress))));
+
+            eventually()
+                    .until(
+                            () -> {
+                                b.observe();
+                                new Cluster(a)
+                                        .with(b)
+                                        .with("a")
+                                        .apply(b, Map.of("retry_timeout", 3));
+                                return b.sql("SELECT max(sender_host) FROM pg_stat_wal_receiver");
+                            },
+                            "localhost"::equals);
+        }
+    }
+
     /** An overloaded upstream takes a second to reject each attempt. */
     @Test
     @Tag("long")
