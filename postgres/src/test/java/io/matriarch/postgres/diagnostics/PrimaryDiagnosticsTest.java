@@ -106,7 +106,7 @@ class PrimaryDiagnosticsTest {
     }
 
     @Test
-    void aHealthyServerHasOnlyDisksAndLogsNothing() throws Exception {
+    void aHealthyServerHasOnlyMeasurementsAndLogsNothing() throws Exception {
         node.observe();
         diagnose(node);
         eventually().until(() -> node.serverLog().contains("Patroni diagnostics"));
@@ -115,8 +115,9 @@ class PrimaryDiagnosticsTest {
             ServerDiagnostics result = diagnose(node);
             assertThat(result)
                     .usingRecursiveComparison()
-                    .ignoringFields("disks")
+                    .ignoringFields("disks", "archiveLag")
                     .isEqualTo(ServerDiagnostics.NONE);
+            assertThat(result.archiveLag().orElseThrow().waitingFiles()).isZero();
         }
         assertThat(node.serverLog()).isEqualTo(log);
         assertThat(diagnose(node).disks())
