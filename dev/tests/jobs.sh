@@ -17,6 +17,7 @@ say_if_quiet() {
 
 # Tests send SIGHUP to daemons. Under nohup, a JVM would inherit that the signal is ignored, and could not handle it.
 with_sighup=(env --default-signal=HUP)
+"${with_sighup[@]}" true 2>/dev/null || with_sighup=(env) # coreutils before 8.31
 
 maven() { "${with_sighup[@]}" mvn -B -Dstyle.color=never "$@" </dev/null; }
 
