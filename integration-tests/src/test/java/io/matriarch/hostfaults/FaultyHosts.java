@@ -88,7 +88,7 @@ final class FaultyHosts {
 
     /** Starts a command as the user of the servers, in the host's control group. */
     Process startService(String host, List<String> command, String log) throws IOException {
-        // The group comes first, because "ip netns exec" hides /sys/fs/cgroup.
+        // Enter the control group first, because "ip netns exec" hides /sys/fs/cgroup.
         List<String> commandLine = cgroup(host).inside(commandLine(host, command));
         return network.start(commandLine, environment(host), scratch.file(log));
     }

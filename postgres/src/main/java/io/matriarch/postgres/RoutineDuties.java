@@ -114,15 +114,16 @@ record RoutineDuties(
     }
 
     private void repairStandby(Duty.Cycle cycle) throws SQLException {
+        Optional<PostgresStatus> status = status();
+        if (status.isEmpty()) {
+            return;
+        }
         repair.run(
                 cycle.settings(),
                 reconnector.receiver().filter(ServerProcess::alive),
                 heartbeat.activity(),
-                status().filter(PostgresStatus::replayPaused).isPresent());
-        if (cycle.view().isPresent()) {
-            status().ifPresent(
-                            it -> repair.unblockCommits(cycle.settings(), cycle.view().get(), it));
-        }
+                status.get());
+        cycle.view().ifPresent(view -> repair.unblockCommits(cycle.settings(), view, status.get()));
     }
 
     private void maintainSlots(Duty.Cycle cycle) throws SQLException {

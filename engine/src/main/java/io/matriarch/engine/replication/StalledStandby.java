@@ -1,10 +1,12 @@
 package io.matriarch.engine.replication;
 
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -15,7 +17,8 @@ import java.util.Set;
  * <p>A WAL receiver has no timeout for its login. If it is terminated, PostgreSQL starts another.
  *
  * <p>PostgreSQL can miss a new {@code primary_conninfo} while its WAL receiver changes timelines.
- * That receiver then stays connected to the former upstream.
+ * That receiver then stays connected to the former upstream. It is left alone until replay has
+ * reached what it had received, because PostgreSQL replaces no receiver while it has WAL to replay.
  *
  * <p>Replay pauses if the primary has raised a parameter such as {@code max_connections}. If it is
  * resumed, the server exits, and its next start takes the higher value from pg_control. A pause by
@@ -23,18 +26,17 @@ import java.util.Set;
  *
  * @param connections of the WAL receiver that has waited for its login since {@code waitingSince}
  * @param terminated how many WAL receivers were terminated since one has logged in
- * @param wrongUpstreamSince empty unless {@link Facts#wrongUpstream} holds
+ * @param firstWrongUpstream the facts when {@link Facts#wrongUpstream} began to hold
  */
 public record StalledStandby(
         List<Repair> repairs,
         Set<String> connections,
         long waitingSince,
         int terminated,
-        OptionalLong wrongUpstreamSince,
+        Optional<Facts> firstWrongUpstream,
         OptionalLong pausedSince) {
     public static final StalledStandby INITIAL =
-            new StalledStandby(
-                    List.of(), Set.of(), 0, 0, OptionalLong.empty(), OptionalLong.empty());
+            new StalledStandby(List.of(), Set.of(), 0, 0, Optional.empty(), OptionalLong.empty());
 
     /** A rolling restart reaches the standby in this time. */
     private static final int PAUSE_CYCLES = 6;
@@ -60,17 +62,9 @@ public record StalledStandby(
             boolean loggedIn,
             Set<String> connections,
             boolean wrongUpstream,
-            boolean limitsTooLow) {
-
-        /** Since when a condition holds; empty if it does not. */
-        private OptionalLong since(boolean holds, OptionalLong before) {
-            return holds ? OptionalLong.of(before.orElse(now)) : OptionalLong.empty();
-        }
-
-        private boolean hasLasted(OptionalLong since, Duration time) {
-            return since.isPresent() && now - since.getAsLong() >= time.toNanos();
-        }
-    }
+            Lsn received,
+            Lsn replayed,
+            boolean limitsTooLow) {}
 
     public StalledStandby next(Facts facts) {
         if (facts.settings().pause()) {
@@ -84,12 +78,21 @@ public record StalledStandby(
             due.add(Repair.TERMINATE_RECEIVER);
             count++;
         }
-        OptionalLong wrong = facts.since(facts.wrongUpstream(), wrongUpstreamSince);
-        if (facts.hasLasted(wrong, facts.settings().retryTimeout())) {
+        Optional<Facts> wrong =
+                facts.wrongUpstream()
+                        ? Optional.of(firstWrongUpstream.orElse(facts))
+                        : Optional.empty();
+        if (wrong.isPresent()
+                && facts.now() - wrong.get().now() >= facts.settings().retryTimeout().toNanos()
+                && !wrong.get().received().after(facts.replayed())) {
             due.add(Repair.DISCONNECT_WRONG_UPSTREAM);
         }
-        OptionalLong paused = facts.since(facts.limitsTooLow(), pausedSince);
-        if (facts.hasLasted(paused, facts.settings().loopWait().multipliedBy(PAUSE_CYCLES))) {
+        OptionalLong paused =
+                facts.limitsTooLow()
+                        ? OptionalLong.of(pausedSince.orElse(facts.now()))
+                        : OptionalLong.empty();
+        if (facts.now() - paused.orElse(facts.now())
+                >= facts.settings().loopWait().multipliedBy(PAUSE_CYCLES).toNanos()) {
             due.add(Repair.RESUME_REPLAY);
         }
         return new StalledStandby(due, facts.connections(), since, count, wrong, paused);

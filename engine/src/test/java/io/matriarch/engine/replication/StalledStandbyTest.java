@@ -3,6 +3,7 @@ package io.matriarch.engine.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import java.time.Duration;
 import java.util.Map;
@@ -45,6 +46,8 @@ class StalledStandbyTest {
                                     cycle == 'S' || cycle == 'W',
                                     connections,
                                     cycle == 'W',
+                                    Lsn.ZERO,
+                                    Lsn.ZERO,
                                     cycle == 'L'));
             repairs.append(
                     decision.repairs().isEmpty()
@@ -52,5 +55,32 @@ class StalledStandbyTest {
                             : decision.repairs().get(0).name().charAt(0));
         }
         assertThat(repairs).hasToString(expected);
+    }
+
+    /** Replay is delayed or paused, and the former upstream keeps sending WAL. */
+    @ParameterizedTest
+    @CsvSource({"0/100, false", "0/1FF, false", "0/200, true"})
+    void aWrongUpstreamStaysUntilReplayReachesWhatItHadSent(String replayed, boolean disconnects) {
+        StalledStandby decision =
+                StalledStandby.INITIAL
+                        .next(wrongUpstream(Duration.ZERO, "0/200", "0/100"))
+                        .next(wrongUpstream(Duration.ofHours(1), "0/900", replayed));
+
+        assertThat(decision.repairs().contains(StalledStandby.Repair.DISCONNECT_WRONG_UPSTREAM))
+                .isEqualTo(disconnects);
+    }
+
+    private static StalledStandby.Facts wrongUpstream(
+            Duration now, String received, String replayed) {
+        Settings settings = DynamicConfig.settings(Map.of()).settings();
+        return new StalledStandby.Facts(
+                now.toNanos(),
+                settings,
+                true,
+                Set.of(),
+                true,
+                Lsn.parse(received),
+                Lsn.parse(replayed),
+                false);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.replication.StalledStandby;
 import java.util.Set;
@@ -70,6 +71,8 @@ final class StandbyStalls {
                                 server.isConnected(),
                                 hungLogin,
                                 false,
+                                Lsn.ZERO,
+                                Lsn.ZERO,
                                 limitsTooLow));
         for (StalledStandby.Repair repair : next.repairs()) {
             world.trace(server.name(), "repair: " + repair);

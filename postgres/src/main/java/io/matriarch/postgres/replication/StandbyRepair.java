@@ -45,7 +45,7 @@ public final class StandbyRepair {
             Settings settings,
             Optional<ServerProcess> receiver,
             Optional<Activity> activity,
-            boolean replayPaused)
+            PostgresStatus status)
             throws SQLException {
         boolean loggedIn = activity.filter(it -> it.walReceiver() != 0).isPresent();
         Optional<String> wrongUpstream =
@@ -53,7 +53,7 @@ public final class StandbyRepair {
                                 process -> activity.filter(it -> it.walReceiver() == process.pid()))
                         .flatMap(Activity::wrongUpstream);
         Map<String, String> needed =
-                replayPaused && !settings.pause() ? neededParameters() : Map.of();
+                status.replayPaused() && !settings.pause() ? neededParameters() : Map.of();
         Set<String> connections =
                 receiver.filter(any -> !loggedIn).stream()
                         .flatMap(process -> Sockets.established(process.pid()).stream())
@@ -68,6 +68,8 @@ public final class StandbyRepair {
                                 loggedIn,
                                 connections,
                                 wrongUpstream.isPresent(),
+                                status.received(),
+                                status.replayed(),
                                 !needed.isEmpty()));
         if (decision.repairs().contains(StalledStandby.Repair.TERMINATE_RECEIVER)) {
             LOG.warn(

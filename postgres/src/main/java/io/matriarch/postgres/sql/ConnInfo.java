@@ -124,8 +124,9 @@ public final class ConnInfo {
     }
 
     /**
-     * Whether a connection string cannot lead to this {@code host:port}. False if the string leaves
-     * the host or the port to a service file or a default, or is a URL.
+     * Whether a connection string cannot lead to this {@code host:port}. An empty string leads
+     * nowhere. Any other string without the keys {@code host} and {@code port}, such as a URL, can
+     * lead anywhere.
      */
     public static boolean excludes(String text, String address) {
         Map<String, String> values = read(text);

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -133,24 +134,29 @@ class ReconnectorTest {
     void aReceiverThatKeepsItsFormerUpstreamIsRestarted() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
+            Path held = b.home.resolve("held");
+            Path released = b.home.resolve("released");
+            String holdAtTheSwitch =
+                    "while [ -e pg_wal/00000002.history -a ! -e %s ]; do touch %s; sleep 0.05; done; false";
+            b.recoveryConf = Map.of("restore_command", holdAtTheSwitch.formatted(released, held));
             b.useSlots = false;
-            b.parameters.put("wal_retrieve_retry_interval", "5min");
             b.reopen();
             a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             b.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "test"));
-            // Recovery sleeps at the latest at the third timeline switch in a row.
-            for (int i = 0; i < 3; i++) {
-                a.mustRun(new PostgresAction.Follow(Optional.empty()));
-                a.mustRun(new PostgresAction.Promote(0));
-            }
+            // Timeline 2 begins with a new segment. Recovery handles the reload when it has not
+            // found that segment, and before it wakes the receiver.
+            a.sql("SELECT pg_switch_wal()");
+            a.mustRun(new PostgresAction.Stop(StopMode.IMMEDIATE, false, Optional.empty(), "test"));
+            a.mustRun(new PostgresAction.Follow(Optional.empty()));
+            a.mustRun(new PostgresAction.Promote(0));
             b.mustRun(new PostgresAction.Follow(Optional.of(a.upstream())));
-            String sleeping =
-                    "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'RecoveryRetrieveRetryInterval'";
-            eventually().until(() -> b.sql(sleeping).equals("1"));
+            eventually().until(() -> Files.exists(held));
 
             String otherAddress = "postgres://localhost:" + a.port + "/postgres";
             b.mustRun(new PostgresAction.Follow(Optional.of(new Upstream("a", otherAddress))));
+            eventually().until(() -> b.sql("SHOW primary_conninfo").contains("localhost"));
+            Files.createFile(released);
 
             eventually()
                     .until(
