@@ -7,6 +7,7 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.conf.ReservedSpace;
 import io.matriarch.postgres.lifecycle.ArchiveCleanup;
+import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.os.ServerProcess;
@@ -118,10 +119,16 @@ record RoutineDuties(
         if (status.isEmpty()) {
             return;
         }
+        Optional<ServerProcess> receiver = reconnector.receiver().filter(ServerProcess::alive);
+        Optional<Activity> activity = heartbeat.activity().filter(it -> it.walReceiver() != 0);
+        // The observation can be that of an earlier WAL receiver.
+        Optional<Activity> ofReceiver =
+                receiver.flatMap(now -> activity.filter(it -> it.walReceiver() == now.pid()));
         repair.run(
                 cycle.settings(),
-                reconnector.receiver().filter(ServerProcess::alive),
-                heartbeat.activity(),
+                receiver,
+                activity.isPresent(),
+                ofReceiver.flatMap(Activity::wrongUpstream),
                 status.get());
         cycle.view().ifPresent(view -> repair.unblockCommits(cycle.settings(), view, status.get()));
     }

@@ -6,7 +6,6 @@ import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.replication.BlockedReplay;
 import io.matriarch.engine.replication.StalledStandby;
 import io.matriarch.postgres.conf.StandbyMinimums;
-import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.Sockets;
@@ -39,19 +38,16 @@ public final class StandbyRepair {
     }
 
     /**
-     * @param activity from the last observation, which can be older than the WAL receiver
+     * @param loggedIn whether the last observation has found a row in {@code pg_stat_wal_receiver}
+     * @param wrongUpstream the receiver's upstream, if that is not in {@code primary_conninfo}
      */
     public void run(
             Settings settings,
             Optional<ServerProcess> receiver,
-            Optional<Activity> activity,
+            boolean loggedIn,
+            Optional<String> wrongUpstream,
             PostgresStatus status)
             throws SQLException {
-        boolean loggedIn = activity.filter(it -> it.walReceiver() != 0).isPresent();
-        Optional<String> wrongUpstream =
-                receiver.flatMap(
-                                process -> activity.filter(it -> it.walReceiver() == process.pid()))
-                        .flatMap(Activity::wrongUpstream);
         Map<String, String> needed =
                 status.replayPaused() && !settings.pause() ? neededParameters() : Map.of();
         Set<String> connections =
