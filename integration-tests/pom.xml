@@ -16,7 +16,7 @@
     <!-- The product under test. ./test has it installed in a folder of its own first. -->
     <tests.home>${project.basedir}/../distribution/target/matriarch</tests.home>
     <tests.stage.skip>true</tests.stage.skip>
-    <debezium.version>3.3.2.Final</debezium.version>
+    <debezium.version>3.8.0.Final</debezium.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-daemon</artifactId><scope>test</scope></dependency>

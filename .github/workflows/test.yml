@@ -40,15 +40,27 @@ jobs:
       LANG: C.UTF-8
     steps:
       - name: Install git
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git
       - uses: actions/checkout@v7
         with:
           # Some tests build earlier releases.
           fetch-depth: 0
-      # Consul, kube-apiserver and other PostgreSQL versions come from conda-forge.
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: '25'
+      # GCC, Node.js, Consul, kube-apiserver and other PostgreSQL versions come from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - name: Install GCC, Node.js and Maven
+        shell: bash
+        run: |
+          dev/conda /opt/tools gcc=16 nodejs=26
+          ln -s /opt/tools/bin/{cc,node,npm} /usr/local/bin
+          curl --fail --silent --show-error --location \
+            https://archive.apache.org/dist/maven/maven-3/3.10.3/binaries/apache-maven-3.10.3-bin.tar.gz | tar -xz -C /opt
+          ln -s /opt/apache-maven-3.10.3/bin/mvn /usr/local/bin
       # dev/etcd builds the current etcd.
       - if: matrix.suite != ''
         uses: actions/setup-go@v7

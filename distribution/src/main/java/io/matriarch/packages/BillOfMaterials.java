@@ -122,7 +122,7 @@ record BillOfMaterials(List<Library> libraries, String javaVersion, String glibc
 
     private static LicenseChoice license(String expression) {
         LicenseChoice license = new LicenseChoice();
-        license.setExpression(new Expression(expression));
+        license.addExpression(new Expression(expression));
         return license;
     }
 }

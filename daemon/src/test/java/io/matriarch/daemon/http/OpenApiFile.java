@@ -2,20 +2,19 @@ package io.matriarch.daemon.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.matriarch.engine.rest.RequestTarget;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * Checks requests and responses against docs/openapi.yaml. An operation is named by its method and
@@ -30,7 +29,7 @@ final class OpenApiFile {
             SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
     private final JsonNode document;
 
-    OpenApiFile() throws IOException {
+    OpenApiFile() {
         document = new YAMLMapper().readTree(Path.of("..", "docs", "openapi.yaml").toFile());
         // The file lets clients accept new fields. Here an undocumented field is an error.
         forbidUnknownFields(document);
@@ -65,7 +64,7 @@ final class OpenApiFile {
         Set<String> names = new TreeSet<>();
         for (JsonNode owner : List.of(pathItem(operation), operation(operation))) {
             for (JsonNode parameter : owner.path("parameters")) {
-                String name = resolve(parameter).get("name").asText();
+                String name = resolve(parameter).get("name").asString();
                 names.add(name.equals("tags") ? "tag_" : name);
             }
         }
@@ -93,7 +92,7 @@ final class OpenApiFile {
     Set<String> enumValues(String pointer) {
         Set<String> values = new TreeSet<>();
         document.at("/components/schemas/" + pointer + "/enum")
-                .forEach(value -> values.add(value.asText()));
+                .forEach(value -> values.add(value.asString()));
         return values;
     }
 
@@ -125,14 +124,14 @@ final class OpenApiFile {
         }
         String type = contentType.split(";")[0];
         assertThat(keys(content)).as("content types of " + what).contains(type);
-        String json = type.equals(JSON) ? body : new TextNode(body).toString();
+        String json = type.equals(JSON) ? body : new StringNode(body).toString();
         validate(what, content.get(type).path("schema"), json);
     }
 
     private void validate(String what, JsonNode schema, String json) {
         assertThat(schema.isObject()).as("there is a schema for the " + what).isTrue();
         // References begin with #/components, so each schema gets the components beside it.
-        ObjectNode root = schema.deepCopy();
+        ObjectNode root = (ObjectNode) schema.deepCopy();
         root.set("components", document.get("components"));
         assertThat(registry.getSchema(root).validate(json, InputFormat.JSON))
                 .as("schema violations in the %s: %s", what, json)
@@ -155,12 +154,10 @@ final class OpenApiFile {
         if (!node.has("$ref")) {
             return node;
         }
-        return document.requiredAt(node.get("$ref").asText().substring(1));
+        return document.requiredAt(node.get("$ref").asString().substring(1));
     }
 
     private static Set<String> keys(JsonNode node) {
-        Set<String> keys = new TreeSet<>();
-        node.fieldNames().forEachRemaining(keys::add);
-        return keys;
+        return new TreeSet<>(node.propertyNames());
     }
 }

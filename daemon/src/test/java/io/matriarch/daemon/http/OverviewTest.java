@@ -3,8 +3,6 @@ package io.matriarch.daemon.http;
 import static io.matriarch.daemon.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.conformance.memory.MemoryGate;
 import io.matriarch.daemon.overview.Overview;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -23,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The data of the status page, served by the leader pg1. Time passes only between polls. */
 class OverviewTest {
@@ -103,11 +103,11 @@ class OverviewTest {
     @Test
     void theUpstreamIsTheMemberThatSendsTheWal() throws Exception {
         pg2.status = STREAMING.formatted("{'application_name': 'pg3'}");
-        assertThat(poll().findValuesAsText("upstream")).containsExactly("pg1", "pg2");
+        assertThat(poll().findValuesAsString("upstream")).containsExactly("pg1", "pg2");
 
         pg2.status = STREAMING.formatted("");
         ownStatus = ownStatus.replace("'pg2'}", "'pg2'}, {'application_name': 'pg3'}");
-        assertThat(poll().findValuesAsText("upstream")).containsExactly("pg1", "pg1");
+        assertThat(poll().findValuesAsString("upstream")).containsExactly("pg1", "pg1");
     }
 
     @Test
@@ -115,14 +115,14 @@ class OverviewTest {
         api.put("sync", "{\"leader\": \"pg1\", \"sync_standby\": \"pg2\"}").seen();
         api.member.settings = DynamicConfig.settings(Map.of("synchronous_mode", true)).settings();
         assertThat(poll().findParents("synchronous"))
-                .map(m -> m.get("name").asText())
+                .map(m -> m.get("name").asString())
                 .containsExactly("pg2");
 
         Map<String, Object> config =
                 Map.of("synchronous_mode", true, "standby_cluster", Map.of("host", "dc1"));
         api.member.settings = DynamicConfig.settings(config).settings();
         JsonNode page = poll();
-        assertThat(page.get("standby_of").asText()).isEqualTo("postgres://dc1:5432");
+        assertThat(page.get("standby_of").asString()).isEqualTo("postgres://dc1:5432");
         assertThat(page.findParents("synchronous")).isEmpty();
     }
 
@@ -162,14 +162,14 @@ class OverviewTest {
         pg2.requests.clear();
 
         JsonNode page = poll();
-        assertThat(member(page, "pg2").get("state").asText()).isEqualTo("lost");
-        assertThat(member(page, "pg3").get("upstream").asText()).isEqualTo("pg1");
+        assertThat(member(page, "pg2").get("state").asString()).isEqualTo("lost");
+        assertThat(member(page, "pg3").get("upstream").asString()).isEqualTo("pg1");
         assertThat(pg2.requests).as("its address may belong to another host now").isEmpty();
 
         nanos += Duration.ofMinutes(30).toNanos();
         page = poll();
-        assertThat(page.findValuesAsText("name")).containsExactly("pg1", "pg3");
-        assertThat(page.at("/changes/0/member").asText()).isEqualTo("pg2");
+        assertThat(page.findValuesAsString("name")).containsExactly("pg1", "pg3");
+        assertThat(page.at("/changes/0/member").asString()).isEqualTo("pg2");
     }
 
     @Test
@@ -177,10 +177,10 @@ class OverviewTest {
         overview.observe(api.member.report());
         api.memory.delete(Api.SCOPE, "members/pg2");
         api.seen();
-        assertThat(member(poll(), "pg2").get("state").asText()).isEqualTo("lost");
+        assertThat(member(poll(), "pg2").get("state").asString()).isEqualTo("lost");
 
         pg2.join(api, Map.of());
-        assertThat(member(poll(), "pg2").get("state").asText()).isEqualTo("streaming");
+        assertThat(member(poll(), "pg2").get("state").asString()).isEqualTo("streaming");
     }
 
     @Test
@@ -193,7 +193,7 @@ class OverviewTest {
         api.put("history", history.replace('\'', '"')).seen();
 
         JsonNode page = poll();
-        assertThat(page.get("changes").findValuesAsText("member")).containsExactly("pg2", "pg3");
+        assertThat(page.get("changes").findValuesAsString("member")).containsExactly("pg2", "pg3");
         assertThat(member(page, "pg3").get("runs_patroni").asBoolean()).isTrue();
         assertThat(pg3.requests).containsExactly("/patroni");
     }
@@ -204,15 +204,15 @@ class OverviewTest {
         for (String status :
                 List.of("<html>", "[]", "{}", "{'state': 'running', 'patroni': {'name': 'pg9'}}")) {
             pg2.status = status;
-            assertThat(poll().findValuesAsText("state"))
+            assertThat(poll().findValuesAsString("state"))
                     .as(status)
                     .containsExactly("running", "unreachable", "streaming");
         }
         pg2.status = "{'state': 'running', 'xlog': 5, 'timeline': 'x', 'replication': [null]}";
-        assertThat(member(poll(), "pg2").get("state").asText()).isEqualTo("running");
+        assertThat(member(poll(), "pg2").get("state").asString()).isEqualTo("running");
 
         pg2.hangs = true;
-        assertThat(member(poll(), "pg2").get("state").asText()).isEqualTo("unreachable");
+        assertThat(member(poll(), "pg2").get("state").asString()).isEqualTo("unreachable");
     }
 
     /** Requests the overview two seconds later, as the page does. */
@@ -229,7 +229,7 @@ class OverviewTest {
 
     private static JsonNode member(JsonNode page, String name) {
         return page.get("members").findParents("name").stream()
-                .filter(member -> member.get("name").asText().equals(name))
+                .filter(member -> member.get("name").asString().equals(name))
                 .findFirst()
                 .orElseThrow();
     }

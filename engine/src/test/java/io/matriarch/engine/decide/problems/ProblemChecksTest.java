@@ -68,16 +68,16 @@ class ProblemChecksTest {
     private static final Duration A_WHILE = Duration.ofSeconds(30);
     private static final long MB = 1 << 20;
 
-    /**
-     * @param expected all problems, as severity and code
-     * @param evidence a part of the first problem's evidence
-     * @param advice a part of its remedy and command
-     */
     /** The ways in which a remedy can refer to a member's YAML file. */
     private static final Pattern MEMBERS_FILE =
             Pattern.compile(
                     "member's (\\w+ )?file|(the|YAML|configuration) file of|correct the file|postgresql\\.authentication");
 
+    /**
+     * @param expected all problems, as severity and code
+     * @param evidence a part of the first problem's evidence
+     * @param advice a part of its remedy and command
+     */
     private record Row(Incident incident, String expected, String evidence, String advice) {
         @Override
         public String toString() {

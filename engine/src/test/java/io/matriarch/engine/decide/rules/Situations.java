@@ -833,7 +833,6 @@ public final class Situations {
         return this;
     }
 
-    /** Its daemon answers, its server does not run. */
     /** Its daemon reports that the data directory is empty. */
     public Situations emptyPeer(String name) {
         ElectionReport report =
