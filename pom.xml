@@ -40,17 +40,17 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <!-- Each pin has its reason in docs/decisions/0002-libraries.md. -->
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <jackson.version>2.22.4</jackson.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <jackson.version>2.23.1</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <ratis.version>3.3.0</ratis.version>
     <consul-api.version>1.4.5</consul-api.version>
     <curator.version>5.9.0</curator.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
-    <asciitable.version>1.8.0</asciitable.version>
+    <asciitable.version>1.13.0</asciitable.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
     <undertow.version>2.4.4.Final</undertow.version>
     <junit.version>5.13.4</junit.version>
@@ -59,7 +59,7 @@
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
-    <testcontainers.version>2.0.2</testcontainers.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
     <checkstyle.version>14.6.0</checkstyle.version>
     <!-- With a commit, Spotless looks only at the files that differ from it. -->
     <format.since>NONE</format.since>

@@ -18,7 +18,7 @@
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId></dependency>
     <!-- Gives a copy of the plug-in another wall clock. AssertJ depends on the same version. -->
-    <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>1.18.3</version></dependency>
+    <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>1.18.18</version></dependency>
     <!-- Runs the kit on a live store without Maven; whoever runs it by Maven brings a launcher along. -->
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><optional>true</optional></dependency>
     <!-- For the SQL sample, in which the tests plant defects. -->

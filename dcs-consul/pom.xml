@@ -12,10 +12,10 @@
   <name>Matriarch Consul backend</name>
   <properties>
     <!-- consul-api asks for releases of 2017 and 2018 with known weaknesses. -->
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <httpclient.version>4.5.14</httpclient.version>
     <httpcore.version>4.4.16</httpcore.version>
-    <commons-codec.version>1.20.0</commons-codec.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId></dependency>

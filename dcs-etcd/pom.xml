@@ -12,7 +12,7 @@
   <name>Matriarch etcd backend</name>
   <properties>
     <!-- jetcd's Vert.x brings Netty 4.2 and its gRPC brings 4.1: one process must not mix them. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The newest patch releases of the lines that jetcd was built with. -->
     <grpc.version>1.82.4</grpc.version>
     <vertx.version>5.1.10</vertx.version>

@@ -11,8 +11,8 @@
   <artifactId>matriarch-dcs-zookeeper</artifactId>
   <name>Matriarch ZooKeeper backend</name>
   <properties>
-    <!-- ZooKeeper 3.9 is built with Netty 4.1. -->
-    <netty.version>4.1.141.Final</netty.version>
+    <!-- ZooKeeper 3.10 is built with Netty 4.1. -->
+    <netty.version>4.1.142.Final</netty.version>
   </properties>
   <dependencyManagement>
     <dependencies>

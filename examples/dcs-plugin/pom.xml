@@ -43,12 +43,12 @@
   <dependencies>
     <!-- Matriarch shows a plug-in the SPI and the logging API, so neither is packed: provided. -->
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.17</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version><scope>provided</scope></dependency>
     <!-- The plug-in bundles this library, like the client of its store. -->
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-library</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version></dependency>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.5.38</version><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
