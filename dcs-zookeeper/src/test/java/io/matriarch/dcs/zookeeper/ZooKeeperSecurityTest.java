@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS with client certificates, and znodes that only some may touch. */
-@Tag("long")
 @Tag("real")
 class ZooKeeperSecurityTest {
     private static final String PASSWORD = "sealed";
@@ -106,6 +105,7 @@ class ZooKeeperSecurityTest {
 
     /** As members of the peer may have them, which compares no names. */
     @Test
+    @Tag("long")
     void aServerThatItsCertificateDoesNotName() throws IOException {
         LoopbackCertificates made = new LoopbackCertificates(folder);
         try (Ensemble ensemble = Ensemble.startTls(made)) {
@@ -118,6 +118,7 @@ class ZooKeeperSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void oneServerWithAWrongCertificateIsNoMisconfiguration() throws IOException {
         LoopbackCertificates made = new LoopbackCertificates(folder);
         try (Ensemble ensemble = Ensemble.startTls(made);
@@ -143,6 +144,7 @@ class ZooKeeperSecurityTest {
 
     /** A server that is shutting down closes the connection in the same way as the plain port. */
     @Test
+    @Tag("long")
     void anInterruptedHandshakeIsNoMisconfiguration() throws IOException {
         LoopbackCertificates made = new LoopbackCertificates(folder);
         try (Ensemble ensemble = Ensemble.startTls(made)) {
@@ -158,6 +160,7 @@ class ZooKeeperSecurityTest {
 
     /** The subject of the certificate, without a scheme, as in the peer's files. */
     @Test
+    @Tag("long")
     void znodesThatOnlyACertificateMayTouch() throws IOException {
         LoopbackCertificates made = new LoopbackCertificates(folder);
         try (Ensemble ensemble = Ensemble.startTls(made)) {
@@ -181,6 +184,7 @@ class ZooKeeperSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void rotatedCertificatesNeedNoRestart() throws Exception {
         LoopbackCertificates made = new LoopbackCertificates(folder);
         Path authority = Files.copy(made.otherAuthority(), folder.resolve("rotated.pem"));
@@ -202,6 +206,7 @@ class ZooKeeperSecurityTest {
 
     /** Another ttl needs another session, and with it a new connection. */
     @Test
+    @Tag("long")
     void connectsWithThePreviousPairWhileOnlyTheKeyIsRenewed() throws Exception {
         LoopbackCertificates made = new LoopbackCertificates(folder);
         Duration ttl = Duration.ofSeconds(9);
@@ -233,6 +238,7 @@ class ZooKeeperSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void aSchemeThatTheServerLacksIsToldEachTime() {
         try (Ensemble ensemble = Ensemble.start(1)) {
             Map<String, Object> section =
@@ -249,6 +255,7 @@ class ZooKeeperSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void znodesThatOnlyAUserMayTouch() throws Exception {
         try (Ensemble ensemble = Ensemble.start(1)) {
             String hash = DigestAuthenticationProvider.generateDigest("pg:right");
@@ -270,6 +277,7 @@ class ZooKeeperSecurityTest {
 
     /** Of the folder of all clusters, which somebody else made. */
     @Test
+    @Tag("long")
     void aFolderInWhichThisClientMayMakeNothing() {
         try (Ensemble ensemble = Ensemble.start(1)) {
             Operator operator = Operator.at(ensemble.hosts());
@@ -285,6 +293,7 @@ class ZooKeeperSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void aFolderOfTheClusterThatSomebodyElseMade() {
         try (Ensemble ensemble = Ensemble.start(1)) {
             Operator operator = Operator.at(ensemble.hosts());
