@@ -27,7 +27,10 @@ class KnockTest {
 
     private static Optional<String> answeredWith(String text) throws IOException {
         try (ServerSocket server = listening()) {
-            var heard = CompletableFuture.supplyAsync(() -> Knock.at(address(server), "?", LONG));
+            var heard =
+                    CompletableFuture.supplyAsync(
+                            () -> Knock.at(address(server), "?", LONG),
+                            task -> new Thread(task).start());
             try (Socket client = server.accept()) {
                 assertThat(client.getInputStream().read()).isEqualTo('?');
                 client.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));

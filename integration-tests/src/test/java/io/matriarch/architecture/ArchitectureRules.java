@@ -16,7 +16,9 @@ import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -206,6 +208,15 @@ final class ArchitectureRules {
                         .dependOnClassesThat()
                         .belongToAnyOf(ServiceLoader.class)
                         .because("a plug-in is loaded in one way: by its own class loader"));
+        rules.put(
+                "a background task names its executor",
+                noClasses()
+                        .should()
+                        .callMethod(CompletableFuture.class, "supplyAsync", Supplier.class)
+                        .orShould()
+                        .callMethod(CompletableFuture.class, "runAsync", Runnable.class)
+                        .because(
+                                "on Java 25 with two cores the default executor has one thread, which Ratis and the HTTP client need"));
         rules.put(
                 "jqwik can be replaced: one package uses it",
                 noClasses()

@@ -118,6 +118,9 @@ class ArchitectureTest {
                     Map.entry("a REST document is not read as text", Set.of("cli.ParsesAResponse")),
                     Map.entry(
                             "REST clients parse no JSON themselves", Set.of("cli.ParsesAResponse")),
+                    Map.entry(
+                            "a background task names its executor",
+                            Set.of("daemon.UsesTheDefaultExecutor")),
                     Map.entry("one caller of ServiceLoader", Set.of("daemon.LoadsPlugins")),
                     Map.entry(
                             "jqwik can be replaced: one package uses it",

@@ -241,7 +241,8 @@ class CrashHandoverTest {
                 CompletableFuture.runAsync(
                         () ->
                                 assertThatThrownBy(() -> primary.execute(sql))
-                                        .isInstanceOf(SQLException.class));
+                                        .isInstanceOf(SQLException.class),
+                        task -> new Thread(task).start());
         cluster.await(
                 "the bulk load",
                 () ->

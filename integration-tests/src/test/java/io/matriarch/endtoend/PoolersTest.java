@@ -215,7 +215,9 @@ class PoolersTest {
         reconfigure(leader, SECTION, PATIENT_SECTION);
         try (Connection open = clients.transaction(0)) {
             String line = "matriarchctl switchover demo --force --candidate " + next;
-            request = CompletableFuture.supplyAsync(() -> shell(line));
+            request =
+                    CompletableFuture.supplyAsync(
+                            () -> shell(line), task -> new Thread(task).start());
             COURSE.await50("the pause", () -> hosts.isPaused(0) && hosts.isPaused(1));
             Signals.freeze(daemon.pid());
             open.commit();

@@ -73,7 +73,8 @@ final class ClusterClient implements AutoCloseable {
 
     ClusterFacts facts() {
         CompletableFuture<Map<String, Boolean>> voters =
-                CompletableFuture.supplyAsync(this::voters);
+                CompletableFuture.supplyAsync(
+                        this::voters, task -> new Thread(task, "raft-voters").start());
         try {
             ClusterView view = session.current().view();
             ClusterHealth health = ClusterHealth.of(session.api(), view);

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -289,7 +290,7 @@ public final class MemberProcess {
                         clients::forCluster,
                         postgres.handoverWal());
         postgres.handoverWal().fetchFrom(transfer::source);
-        CompletableFuture.runAsync(WalTransfer::warmUp);
+        CompletableFuture.runAsync(WalTransfer::warmUp, ForkJoinPool.commonPool());
         return transfer;
     }
 

@@ -214,7 +214,8 @@ final class Api implements AutoCloseable {
     }
 
     CompletableFuture<String> start(String method, String path, String body) {
-        return CompletableFuture.supplyAsync(() -> call(method, path, body));
+        return CompletableFuture.supplyAsync(
+                () -> call(method, path, body), task -> new Thread(task).start());
     }
 
     URI uri(String path) {

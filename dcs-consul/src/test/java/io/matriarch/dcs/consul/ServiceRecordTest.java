@@ -89,11 +89,16 @@ class ServiceRecordTest {
     void neitherAReloadNorAnotherCallWaitsForTheAgent() throws Exception {
         // On a clock that stands still its time is never over.
         Deadline never = new Deadline(() -> 0, Duration.ofSeconds(5).toNanos());
-        CompletableFuture<Void> keeping = CompletableFuture.runAsync(() -> keep(service, never));
+        CompletableFuture<Void> keeping =
+                CompletableFuture.runAsync(
+                        () -> keep(service, never), task -> new Thread(task).start());
         assertThat(asked.poll(60, TimeUnit.SECONDS)).isEqualTo("/v1/agent/service/register");
-        CompletableFuture.runAsync(() -> service.registration(Optional.empty()))
+        CompletableFuture.runAsync(
+                        () -> service.registration(Optional.empty()),
+                        task -> new Thread(task).start())
                 .get(60, TimeUnit.SECONDS);
-        CompletableFuture.runAsync(() -> keep(service, never)).get(60, TimeUnit.SECONDS);
+        CompletableFuture.runAsync(() -> keep(service, never), task -> new Thread(task).start())
+                .get(60, TimeUnit.SECONDS);
         thought.countDown();
         keeping.get(60, TimeUnit.SECONDS);
         keep(service, never);

@@ -64,7 +64,9 @@ class RaftAdminTest {
     @Test
     void threeVotersGrowToFiveAndShrinkToThreeWithoutAFailedWrite() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
-        CompletableFuture<Integer> writes = CompletableFuture.supplyAsync(() -> writeUntil(done));
+        CompletableFuture<Integer> writes =
+                CompletableFuture.supplyAsync(
+                        () -> writeUntil(done), task -> new Thread(task).start());
         try {
             for (int expected = 3; expected < 5; expected++) {
                 int member = cluster.startAnother();
@@ -254,7 +256,8 @@ class RaftAdminTest {
         write(EntryKind.CONFIG, "kept");
         int leader = leader();
         AtomicBoolean done = new AtomicBoolean();
-        CompletableFuture<Void> requests = CompletableFuture.runAsync(() -> readUntil(done));
+        CompletableFuture<Void> requests =
+                CompletableFuture.runAsync(() -> readUntil(done), task -> new Thread(task).start());
         try {
             cluster.stop((leader + 1) % 3);
             cluster.stop((leader + 2) % 3);

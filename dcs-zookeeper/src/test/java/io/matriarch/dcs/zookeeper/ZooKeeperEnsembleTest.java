@@ -308,7 +308,8 @@ class ZooKeeperEnsembleTest {
                 servers.freeze(first);
                 pass(5000);
                 CompletableFuture<Optional<Lease>> renewal =
-                        CompletableFuture.supplyAsync(() -> proof(holder));
+                        CompletableFuture.supplyAsync(
+                                () -> proof(holder), task -> new Thread(task).start());
                 pass(300);
                 servers.dropRequests(follower, first);
                 servers.thaw(first);

@@ -89,7 +89,8 @@ class ZooKeeperLateRequestTest {
     private <T> CompletableFuture<Outcome<T>> begun(
             Supplier<Outcome<T>> call, int type, String path) throws InterruptedException {
         way.holdReplyTo(type, path);
-        CompletableFuture<Outcome<T>> outcome = CompletableFuture.supplyAsync(call);
+        CompletableFuture<Outcome<T>> outcome =
+                CompletableFuture.supplyAsync(call, task -> new Thread(task).start());
         way.awaitHeld();
         assertThat(outcome).as("the call").isNotDone();
         return outcome;

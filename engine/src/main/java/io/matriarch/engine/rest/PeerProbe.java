@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -65,7 +66,8 @@ public final class PeerProbe implements PeerPort {
         this.client = client;
         this.offers = offers;
         // The first use of the codec takes about 0.1 s, which must not delay an election.
-        CompletableFuture.runAsync(() -> status(new RestResponse(OK, WARM_UP_STATUS)));
+        CompletableFuture.runAsync(
+                () -> status(new RestResponse(OK, WARM_UP_STATUS)), ForkJoinPool.commonPool());
     }
 
     @Override

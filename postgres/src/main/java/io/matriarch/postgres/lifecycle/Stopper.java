@@ -156,7 +156,9 @@ public final class Stopper {
     /** Runs pg_controldata now, while clients can still write, and not after the shutdown. */
     private Consumer<ActionProgress> updatingControlData() {
         Optional<ControlData> before =
-                CompletableFuture.supplyAsync(installation.get().controlCache()::data)
+                CompletableFuture.supplyAsync(
+                                installation.get().controlCache()::data,
+                                task -> new Thread(task, "pg-controldata").start())
                         .completeOnTimeout(
                                 Optional.empty(), CONTROL_DATA_LIMIT.toSeconds(), TimeUnit.SECONDS)
                         .join();

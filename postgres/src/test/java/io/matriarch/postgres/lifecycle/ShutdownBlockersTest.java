@@ -136,7 +136,8 @@ class ShutdownBlockersTest {
                             } catch (SQLException e) {
                                 return e.getMessage();
                             }
-                        });
+                        },
+                        task -> new Thread(task).start());
         eventually().until(() -> Files.exists(started));
         stopsCleanly();
         assertThat(copy.get(STOP_SECONDS, TimeUnit.SECONDS)).isNotEmpty();

@@ -200,7 +200,8 @@ class LogicalSlotsTest {
             eventually().until(() -> count(outside).equals("1000 1000"));
             a.mustRun(new PostgresAction.Stop(StopMode.KILL, false, Optional.empty(), "killed"));
 
-            CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> write(b));
+            CompletableFuture<Integer> written =
+                    CompletableFuture.supplyAsync(() -> write(b), task -> new Thread(task).start());
             leads(b, outside);
             int last = written.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             String all = (1000 + last) + " " + (1000 + last);
