@@ -31,7 +31,9 @@ class PowerLossOfAllMembersTest {
 
     @Test
     void inAsynchronousModeTheStandbysWaitForTheCrashRecoveryOfTheLeader() throws Throwable {
-        Node leader = cluster.start(Plans.withTtl(Plans.asynchronous(), Plans.SHORT_TTL));
+        // With a shorter lease, a new daemon's first DCS request can time out on a busy machine.
+        // The leader then starts as a standby, without the crash recovery in single-user mode.
+        Node leader = cluster.start(Plans.asynchronous());
         List<Node> standbys = cluster.others(leader);
         for (Node standby : standbys) {
             leader.freezeWalSender(standby);
@@ -51,7 +53,7 @@ class PowerLossOfAllMembersTest {
                         standby.name() + " to run", () -> standby.rows("not replicated") == 0);
             }
             cluster.during(
-                    Duration.ofSeconds(5),
+                    Duration.ofSeconds(Plans.TTL),
                     () ->
                             assertThat(standbys)
                                     .filteredOn(Node::isPrimary)
