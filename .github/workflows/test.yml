@@ -39,7 +39,7 @@ jobs:
       SUITE: ${{ matrix.suite }}
       LANG: C.UTF-8
     steps:
-      - name: Install git
+      - name: Install git and curl
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git
       - uses: actions/checkout@v7
         with:
