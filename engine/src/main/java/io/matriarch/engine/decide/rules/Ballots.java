@@ -10,6 +10,7 @@ import io.matriarch.engine.decide.state.Answers;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Vacancy;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Lsn;
@@ -236,16 +237,14 @@ public final class Ballots {
                 .orElse(Placement.NONE);
     }
 
+    /** A response can arrive while the DCS is unreachable, so this needs no current view. */
     static boolean isOtherCluster(Situation s, PeerStatus status) {
+        Optional<String> inDcs = s.view().or(s::lastView).flatMap(ClusterView::systemId);
+        Optional<String> own = s.local().systemId().or(() -> inDcs);
         return status.sender()
                 .systemId()
                 .or(() -> status.election().flatMap(ElectionReport::term).map(Term::systemId))
-                .filter(
-                        id ->
-                                !s.local()
-                                        .systemId()
-                                        .or(s.cluster()::systemId)
-                                        .equals(Optional.of(id)))
+                .filter(id -> !own.equals(Optional.of(id)))
                 .isPresent();
     }
 

@@ -864,6 +864,27 @@ public final class Situations {
         return this;
     }
 
+    /** Its daemon reports a primary with this system identifier. */
+    Situations primaryPeer(String name, String systemId) {
+        PeerStatus status =
+                new PeerStatus(
+                        true,
+                        true,
+                        Lsn.ZERO,
+                        Lsn.ZERO,
+                        1,
+                        Tags.NONE,
+                        false,
+                        false,
+                        Optional.empty(),
+                        List.of(),
+                        new PeerStatus.Sender(
+                                Optional.of(name), Optional.empty(), Optional.of(systemId)),
+                        false);
+        peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
+        return this;
+    }
+
     public Situations stoppedPeer(String name) {
         PeerStatus status = new PeerStatus(false, false, Lsn.ZERO, 0, Tags.NONE, false);
         peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));

@@ -107,6 +107,16 @@ class UnfencedPrimaryRulesTest {
     }
 
     @Test
+    void aPrimaryOfThisClusterIsRecordedWhileTheDcsIsUnreachable() {
+        Situations situation =
+                member().primaryPeer("b", Situations.SYSTEM_ID)
+                        .primaryPeer("c", "42")
+                        .storeSilentFor(Duration.ofSeconds(1));
+
+        assertThat(situation.decide().memory().election().primaries()).containsOnlyKeys("b");
+    }
+
+    @Test
     void aPrimaryThatStopsRespondingCountsForOneLease() {
         assertThat(besideB(ServerState.UNKNOWN, Map.of("b", secondsAgo(29))).decide().takesOver())
                 .isFalse();
