@@ -140,24 +140,44 @@ class PlantedLossTest {
 
     @Test
     void s3DoesNotExemptASnapshotThatIsOlderThanTheFloor() {
-        promoteSnapshotOfStandby(40);
+        promoteSnapshotOfStandby(40, () -> {});
 
         assertCaught("S3");
     }
 
     @Test
-    void s3ExemptsARecentSnapshot() {
-        promoteSnapshotOfStandby(5);
+    void s3DoesNotExemptAnOldSnapshotOnALostDisk() {
+        promoteSnapshotOfStandby(40, this::loseDiskOfStandby);
+
+        assertCaught("S3");
+    }
+
+    @Test
+    void s3ExemptsARecentSnapshotOnALostDisk() {
+        promoteSnapshotOfStandby(5, this::loseDiskOfStandby);
 
         assertOnlyAssumed(Assumption.RECENT_SNAPSHOT);
     }
 
-    private void promoteSnapshotOfStandby(int ageSeconds) {
+    @Test
+    void s3ExemptsARecentSnapshot() {
+        promoteSnapshotOfStandby(5, () -> {});
+
+        assertOnlyAssumed(Assumption.RECENT_SNAPSHOT);
+    }
+
+    private void loseDiskOfStandby() {
+        script.node("b").loseDisk();
+        script.pass(1);
+    }
+
+    private void promoteSnapshotOfStandby(int ageSeconds, Runnable beforeRestore) {
         startSynchronous();
         dcs.put(EntryKind.SYNC, "{\"leader\":\"a\",\"sync_standby\":\"b\"}");
         DataImage snapshot = script.server("b").image();
         keepLease(ageSeconds);
         script.node("a").loseMachine();
+        beforeRestore.run();
         script.node("b").restoreSnapshot(snapshot);
         script.node("b").startDaemon();
         script.server("b").launch(() -> {});

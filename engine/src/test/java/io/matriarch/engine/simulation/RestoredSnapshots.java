@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,14 +25,21 @@ final class RestoredSnapshots implements Observer {
     private final CommitLedger ledger;
     private final List<Restore> restores = new ArrayList<>();
     private final Deque<Acknowledged> samples = new ArrayDeque<>();
+    private final Map<Node, WalEnd> present = new HashMap<>();
+    private final Map<Node, List<WalEnd>> erased = new HashMap<>();
     private Optional<WalEnd> floor = Optional.empty();
     private long publishedAt;
     private long sampledAt;
 
     /**
      * @param listed /sync named the member as the leader or as a standby
+     * @param before the WAL that the snapshot replaced, and that of the member's erased data
      */
-    private record Restore(Node node, long at, boolean listed, WalEnd before, WalEnd after) {}
+    private record Restore(Node node, long at, boolean listed, List<WalEnd> before, WalEnd after) {
+        boolean hadCommitsAfter(CommitLedger.Batch batch, long position) {
+            return before.stream().anyMatch(wal -> wal.extentOn(batch.branch) > position);
+        }
+    }
 
     private record Acknowledged(Node primary, long at, WalEnd wal) {}
 
@@ -41,6 +50,7 @@ final class RestoredSnapshots implements Observer {
 
     /** Call after each event. */
     void update(Optional<Node> primary) {
+        cluster.nodes().forEach(this::trackData);
         long now = cluster.world().nanos();
         if (now - sampledAt < SAMPLE) {
             return;
@@ -52,6 +62,15 @@ final class RestoredSnapshots implements Observer {
         }
         ledger.acknowledgedBy(primary.get())
                 .ifPresent(wal -> samples.addLast(new Acknowledged(primary.get(), now, wal)));
+    }
+
+    /** A snapshot brings back the member's old ID, also after a reinitialization or a lost disk. */
+    private void trackData(Node node) {
+        if (node.server().hasData()) {
+            present.put(node, WalEnd.of(node.server()));
+        } else if (present.containsKey(node)) {
+            erased.computeIfAbsent(node, any -> new ArrayList<>()).add(present.remove(node));
+        }
     }
 
     private boolean waitsForListedStandby(Node primary) {
@@ -86,9 +105,9 @@ final class RestoredSnapshots implements Observer {
         SyncState sync = syncKey();
         boolean listed =
                 sync.isVoter(node.name()) || sync.leader().equals(Optional.of(node.name()));
-        restores.add(
-                new Restore(
-                        node, cluster.world().nanos(), listed, WalEnd.of(node.server()), snapshot));
+        List<WalEnd> before = new ArrayList<>(erased.getOrDefault(node, List.of()));
+        before.add(WalEnd.of(node.server()));
+        restores.add(new Restore(node, cluster.world().nanos(), listed, before, snapshot));
         samples.removeIf(sample -> sample.primary() == node);
     }
 
@@ -103,7 +122,7 @@ final class RestoredSnapshots implements Observer {
                 floor.filter(any -> cluster.store().rolledBackAt() < publishedAt);
         return restores.stream()
                 .filter(restore -> restore.at() >= batch.firstAt && owes(restore, batch))
-                .filter(restore -> restore.before().extentOn(batch.branch) > kept)
+                .filter(restore -> restore.hadCommitsAfter(batch, kept))
                 .filter(restore -> batch.missingIn(restore.after()).isPresent())
                 .anyMatch(restore -> published.map(restore.after()::contains).orElse(true));
     }
