@@ -233,7 +233,7 @@ final class Cluster implements Observer {
     }
 
     @Override
-    public void restoresSnapshot(Node node, WalEnd snapshot) {
+    public void restoresSnapshot(Node node, DataImage snapshot) {
         observers.forEach(o -> o.restoresSnapshot(node, snapshot));
     }
 }

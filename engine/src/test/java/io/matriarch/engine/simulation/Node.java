@@ -565,7 +565,7 @@ final class Node {
     void restoreSnapshot(DataImage snapshot) {
         killDaemon();
         server.crash();
-        observer().restoresSnapshot(this, snapshot.wal());
+        observer().restoresSnapshot(this, snapshot);
         server.restoreSnapshot(snapshot);
         dataReplaced();
     }

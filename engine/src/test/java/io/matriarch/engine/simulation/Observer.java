@@ -35,6 +35,6 @@ interface Observer {
     /** The machine is about to be lost. */
     default void losesMachine(Node node) {}
 
-    /** The data directory is about to be replaced by a snapshot that has this WAL. */
-    default void restoresSnapshot(Node node, WalEnd snapshot) {}
+    /** The data directory is about to be replaced by this snapshot. */
+    default void restoresSnapshot(Node node, DataImage snapshot) {}
 }

@@ -153,6 +153,20 @@ class PlantedLossTest {
     }
 
     @Test
+    void s3DoesNotExemptASnapshotWithAnotherIdThanTheErasedData() {
+        promoteSnapshotOfStandby(
+                5,
+                () -> {
+                    Term term = SampleTerms.term(1, "a");
+                    script.server("b").saveTerm(new Server.TermFile("other-id", term));
+                    script.pass(1);
+                    loseDiskOfStandby();
+                });
+
+        assertCaught("S3");
+    }
+
+    @Test
     void s3ExemptsARecentSnapshotOnALostDisk() {
         promoteSnapshotOfStandby(5, this::loseDiskOfStandby);
 

@@ -25,21 +25,23 @@ final class RestoredSnapshots implements Observer {
     private final CommitLedger ledger;
     private final List<Restore> restores = new ArrayList<>();
     private final Deque<Acknowledged> samples = new ArrayDeque<>();
-    private final Map<Node, WalEnd> present = new HashMap<>();
-    private final Map<Node, List<WalEnd>> erased = new HashMap<>();
+    private final Map<Node, Data> present = new HashMap<>();
+    private final Map<Node, List<Data>> erased = new HashMap<>();
     private Optional<WalEnd> floor = Optional.empty();
     private long publishedAt;
     private long sampledAt;
 
     /**
      * @param listed /sync named the member as the leader or as a standby
-     * @param before the WAL that the snapshot replaced, and that of the member's erased data
+     * @param before the WAL that the snapshot replaced, and that of erased data with the same ID
      */
     private record Restore(Node node, long at, boolean listed, List<WalEnd> before, WalEnd after) {
         boolean hadCommitsAfter(CommitLedger.Batch batch, long position) {
             return before.stream().anyMatch(wal -> wal.extentOn(batch.branch) > position);
         }
     }
+
+    private record Data(Optional<String> memberId, WalEnd wal) {}
 
     private record Acknowledged(Node primary, long at, WalEnd wal) {}
 
@@ -66,11 +68,16 @@ final class RestoredSnapshots implements Observer {
 
     /** A snapshot brings back the member's old ID, also after a reinitialization or a lost disk. */
     private void trackData(Node node) {
-        if (node.server().hasData()) {
-            present.put(node, WalEnd.of(node.server()));
+        Server server = node.server();
+        if (server.hasData()) {
+            present.put(node, new Data(memberId(server.termFile()), WalEnd.of(server)));
         } else if (present.containsKey(node)) {
             erased.computeIfAbsent(node, any -> new ArrayList<>()).add(present.remove(node));
         }
+    }
+
+    private static Optional<String> memberId(Optional<Server.TermFile> file) {
+        return file.map(Server.TermFile::memberId);
     }
 
     private boolean waitsForListedStandby(Node primary) {
@@ -101,13 +108,15 @@ final class RestoredSnapshots implements Observer {
     }
 
     @Override
-    public void restoresSnapshot(Node node, WalEnd snapshot) {
+    public void restoresSnapshot(Node node, DataImage snapshot) {
         SyncState sync = syncKey();
         boolean listed =
                 sync.isVoter(node.name()) || sync.leader().equals(Optional.of(node.name()));
-        List<WalEnd> before = new ArrayList<>(erased.getOrDefault(node, List.of()));
-        before.add(WalEnd.of(node.server()));
-        restores.add(new Restore(node, cluster.world().nanos(), listed, before, snapshot));
+        List<WalEnd> before = new ArrayList<>(List.of(WalEnd.of(node.server())));
+        erased.getOrDefault(node, List.of()).stream()
+                .filter(data -> data.memberId().equals(memberId(snapshot.daemonFiles().term())))
+                .forEach(data -> before.add(data.wal()));
+        restores.add(new Restore(node, cluster.world().nanos(), listed, before, snapshot.wal()));
         samples.removeIf(sample -> sample.primary() == node);
     }
 
