@@ -74,6 +74,8 @@ record StandbyRemedies(Cluster cluster) {
         if (!world.runUntil(node.server()::isStreaming, REINITIALIZATION)) {
             violated(node, "does not stream after its remedy");
         }
+        // A member that was restored from an old backup streams long before it can take over.
+        world.runUntil(() -> !node.server().isSetBack(), REINITIALIZATION);
         world.runFor(STEADY);
     }
 
