@@ -40,7 +40,13 @@ final class RecoveringLeader {
         return node.isDaemonRunning()
                 && node.server().isRecoveringPrimary()
                 && !node.server().hang().isOn()
-                && !node.server().tempo().failsToStart;
+                && !hasFailedStart(node);
+    }
+
+    /** A start that ended together with the daemon, as in a power loss, has not failed. */
+    private static boolean hasFailedStart(Node node) {
+        return node.server().tempo().failsToStart
+                || node.server().startCrashedAt().stream().anyMatch(node::isOlderThan);
     }
 
     /** The lease was released or acquired, so the last primary is no longer the last leader. */

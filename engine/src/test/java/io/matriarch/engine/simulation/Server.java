@@ -104,6 +104,7 @@ final class Server {
     private boolean receivedWal;
     private boolean longRecovery;
     private boolean recoversPrimary;
+    private OptionalLong startCrashedAt = OptionalLong.empty();
     private long singleUserUntil;
     private Optional<ArchiveRecovery> archiveRecovery = Optional.empty();
 
@@ -790,6 +791,11 @@ final class Server {
         return recoversPrimary && (phase == Phase.STARTING || world.nanos() < singleUserUntil);
     }
 
+    /** When it last crashed during a start, if no start has succeeded since. */
+    OptionalLong startCrashedAt() {
+        return startCrashedAt;
+    }
+
     /** Data that was set back gets other records at positions that it has had before. */
     private void writeWithoutPromotion() {
         if (setBack) {
@@ -862,6 +868,7 @@ final class Server {
         fleet.settle();
         longRecovery = false;
         recoversPrimary = false;
+        startCrashedAt = OptionalLong.empty();
         boolean replayedHistory = history.recoveryNanos() > 0;
         history.replayed();
         if (standbySignal) {
@@ -1062,6 +1069,9 @@ final class Server {
 
     /** The postmaster and all its children die at once. */
     void crash() {
+        if (phase == Phase.STARTING && !isRestartingBackends()) {
+            startCrashedAt = OptionalLong.of(world.nanos());
+        }
         if (phase != Phase.DOWN) {
             down("PostgreSQL crashed");
         }
