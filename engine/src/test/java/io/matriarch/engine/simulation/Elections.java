@@ -2,6 +2,7 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,10 +50,13 @@ final class Elections implements Observer {
     private final Map<Node, Long> underreportedAt = new HashMap<>();
     private final Set<Node> underreportedAtElection = new HashSet<>();
 
-    /** The members that have not read the DCS while the last leader's term was there. */
+    /** The members that have not read the DCS while the last revision of the term was there. */
     private final Set<Node> missedTerm = new HashSet<>();
 
-    private Optional<String> lastLeader = Optional.empty();
+    private Optional<Revision> lastRevision = Optional.empty();
+
+    /** The timeline of the last primary that held the lease and has been judged. */
+    private Optional<Timeline> currentBranch = Optional.empty();
 
     /** When each member last read a DCS that was up to date, and knew the last leader's term. */
     private final Map<Node, Long> readAt = new HashMap<>();
@@ -67,6 +71,9 @@ final class Elections implements Observer {
 
     /** The WAL of each running standby at one time. */
     private record Sample(long at, Map<Node, WalEnd> standbys) {}
+
+    /** The parts of a term that decide who may be elected. */
+    private record Revision(String leader, Optional<String> syncKey, Set<String> failsafeSet) {}
 
     /** The start of a promotion, with the members that did not respond to the winner then. */
     private record Promotion(Node winner, long beganAt, Set<Node> silent) {}
@@ -85,8 +92,16 @@ final class Elections implements Observer {
             readBeforeRollback = Map.copyOf(readAt);
             outOfDate = rolledBackAt > 0;
         }
-        if (store.holder().isPresent() && !store.holder().equals(lastLeader)) {
-            lastLeader = store.holder();
+        Optional<Revision> revision =
+                store.holder()
+                        .map(
+                                name ->
+                                        new Revision(
+                                                name,
+                                                store.text(EntryKind.SYNC),
+                                                store.failsafe()));
+        if (revision.isPresent() && !revision.equals(lastRevision)) {
+            lastRevision = revision;
             missedTerm.addAll(cluster.nodes());
         }
         if (store.commitsSlowly()) {
@@ -212,6 +227,16 @@ final class Elections implements Observer {
         promotions.clear();
         fetchingSince.clear();
         forced.removeIf(node -> !node.server().isBeingPromoted());
+        if (cluster.servingPrimary().equals(Optional.of(primary))) {
+            currentBranch = Optional.of(primary.server().timeline());
+        }
+    }
+
+    /** Whether an earlier promotion has left this timeline out of the cluster's history. */
+    boolean isAbandoned(Timeline timeline) {
+        return currentBranch
+                .filter(branch -> !branch.descendsFrom(timeline) && !timeline.descendsFrom(branch))
+                .isPresent();
     }
 
     /** Whether Patroni did not report all WAL of this standby at the last election. */

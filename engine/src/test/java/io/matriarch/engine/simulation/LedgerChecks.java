@@ -11,8 +11,8 @@ import java.util.Set;
  *
  * <ul>
  *   <li>S3: in synchronous mode, no acknowledged commit is lost.
- *   <li>S4: in any mode, a failover keeps the commits that a reachable standby has, or the last
- *       leader while it recovers from a crash.
+ *   <li>S4: in any mode, a failover keeps the commits that a reachable standby of the current
+ *       branch has, or the last leader while it recovers from a crash.
  *   <li>S5: in any mode, another database does not replace the one that has the commits.
  *   <li>S8: no rewind or reinitialization by the daemon destroys the last copy of a synchronous
  *       commit.

@@ -146,6 +146,7 @@ final class LossExemptions implements Observer {
     Optional<Node> reachableCopy(Loss loss) {
         return elections.reachableCopies(loss.primary()).entrySet().stream()
                 .filter(standby -> loss.isPartlyIn(standby.getValue()))
+                .filter(standby -> !elections.isAbandoned(standby.getValue().timeline()))
                 .map(Map.Entry::getKey)
                 // A copy at a known address comes first, because UNKNOWN_ADDRESS does not excuse
                 // it.

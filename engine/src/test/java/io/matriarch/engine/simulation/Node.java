@@ -24,6 +24,9 @@ final class Node {
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final long READING = 10_000_000_000L;
 
+    /** {@code RestartSec} of the systemd unit. */
+    private static final long RESTART_DELAY = 5_000_000_000L;
+
     private final World world;
     private final String name;
     private final Server server;
@@ -302,7 +305,7 @@ final class Node {
                             lane.kill();
                             changedAt = world.nanos();
                             poolers.daemonExited();
-                            heed(why.message());
+                            afterExit(why.message());
                         });
         lane.afterEach(() -> lookAt(member));
         lane.execute(member::start);
@@ -319,9 +322,11 @@ final class Node {
         }
     }
 
-    /** An operator does what the last words of a daemon ask for. */
-    private void heed(String advice) {
-        if (advice.endsWith("stop PostgreSQL here and start Matriarch again")) {
+    /** The service manager restarts a failed daemon, or the operator follows its last message. */
+    private void afterExit(String message) {
+        if (message.startsWith("Failed to bootstrap cluster")) {
+            world.after(RESTART_DELAY, this::startDaemon);
+        } else if (message.endsWith("stop PostgreSQL here and start Matriarch again")) {
             world.after(
                     READING,
                     () -> {

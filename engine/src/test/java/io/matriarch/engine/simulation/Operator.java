@@ -106,16 +106,16 @@ final class Operator {
     }
 
     /**
-     * Patroni prints no remedy. It waits forever for a member with more WAL that cannot lead, and
-     * if it lags by more than {@code maximum_lag_on_failover}.
+     * Patroni prints no remedy. It waits forever for a member with more WAL that cannot lead, if it
+     * lags by more than {@code maximum_lag_on_failover}, and if {@code /failsafe} does not list it.
      */
     boolean patroniWaits() {
         return cluster.store().holder().isEmpty()
                 && candidates().stream()
                         .filter(node -> cluster.voters().contains(node.name()))
                         .findFirst()
-                        .filter(best -> best.isPeer() && isBehind(best))
-                        .isPresent();
+                        .map(best -> best.isPeer() && isBehind(best))
+                        .orElseGet(() -> candidates().stream().anyMatch(Node::isPeer));
     }
 
     private boolean isBehind(Node member) {

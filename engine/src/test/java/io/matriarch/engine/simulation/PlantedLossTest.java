@@ -61,6 +61,21 @@ class PlantedLossTest {
     }
 
     @Test
+    void s3SurvivesAnEmptiedDcsIfAMemberHasReadTheLastSyncKeyWhileTheLeaderLed() {
+        startSynchronous();
+        dcs.put(EntryKind.SYNC, "{\"leader\":\"a\",\"sync_standby\":\"b\"}");
+        keepLease(5);
+        script.ask("c", (client, deadline) -> client.read(StoreService.SCOPE, deadline));
+        losePrimaryWhileCIsBehind();
+        script.ask("c", (client, deadline) -> client.read(StoreService.SCOPE, deadline));
+        dcs.replaceWithEmpty();
+        script.pass(15);
+        promote("c");
+
+        assertCaught("S3");
+    }
+
+    @Test
     void s3FindsAtTheEndWhatASecondPrimaryAcknowledged() {
         start();
         dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
