@@ -54,6 +54,8 @@ final class Elections implements Observer {
     private final Set<Node> missedTerm = new HashSet<>();
 
     private Optional<Revision> lastRevision = Optional.empty();
+    private long revisedAt = NEVER;
+    private long revisedBeforeRollbackAt = NEVER;
 
     /** The timeline of the last primary that held the lease and has been judged. */
     private Optional<Timeline> currentBranch = Optional.empty();
@@ -90,6 +92,7 @@ final class Elections implements Observer {
         if (store.rolledBackAt() != rolledBackAt) {
             rolledBackAt = store.rolledBackAt();
             readBeforeRollback = Map.copyOf(readAt);
+            revisedBeforeRollbackAt = revisedAt;
             outOfDate = rolledBackAt > 0;
         }
         Optional<Revision> revision =
@@ -102,6 +105,7 @@ final class Elections implements Observer {
                                                 store.failsafe()));
         if (revision.isPresent() && !revision.equals(lastRevision)) {
             lastRevision = revision;
+            revisedAt = world.nanos();
             missedTerm.addAll(cluster.nodes());
         }
         if (store.commitsSlowly()) {
@@ -303,6 +307,11 @@ final class Elections implements Observer {
     boolean isRollbackUndetectable(Node winner, long time) {
         Set<Node> silent = silentAtPromotion.getOrDefault(winner, Set.of());
         return isRollbackUndetectable(winner, silent, time);
+    }
+
+    /** The same, for the last revision of the term that the DCS has lost. */
+    boolean isRollbackUndetectable(Node winner) {
+        return outOfDate && isRollbackUndetectable(winner, revisedBeforeRollbackAt);
     }
 
     private boolean isRollbackUndetectable(Node winner, Set<Node> silent, long time) {

@@ -1,6 +1,8 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.SyncState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,9 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     /** Primaries beside which the lease holder has written. A restored key does not undo that. */
     private final Set<Node> replaced = new HashSet<>();
 
+    /** The {@code /sync} key at the last election. */
+    private SyncState electedWith = SyncState.NONE;
+
     private boolean counted;
     private long acquiredAt;
     private long helplessOverlapNanos;
@@ -57,6 +62,7 @@ final class SplitBrainCheck implements Observer, World.Watcher {
         }
         if (operation.proves() > 0 && operation.holderBefore().isEmpty()) {
             acquiredAt = operation.sentAt();
+            electedWith = ClusterCodec.view(store.snapshot()).sync();
         }
         if (operation.verb() == StoreCall.Verb.ACQUIRE
                 && operation.applied()
@@ -136,7 +142,12 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     public void promotes(Node winner) {
         for (Node former : writers()) {
             boolean last = former.isLastPrimary() && !replaced.contains(former);
-            if (last && !winner.isPeer() && mustWaitFor(winner, former)) {
+            if (!last || winner.isPeer() || !mustWaitFor(winner, former)) {
+                continue;
+            }
+            if (reliesOnRestoredSyncKey(winner, former)) {
+                verdicts.assumed(Assumption.UNDETECTABLE_DCS_ROLLBACK);
+            } else {
                 cluster.world()
                         .violated(
                                 "S6",
@@ -164,6 +175,14 @@ final class SplitBrainCheck implements Observer, World.Watcher {
                 && (canReach(winner, former)
                         || !elections.isForced(winner)
                                 && cluster.store().rolledBackAt() < former.server().enteredAt());
+    }
+
+    /** The winner cannot know that it is no longer the synchronous standby of that primary. */
+    private boolean reliesOnRestoredSyncKey(Node winner, Node former) {
+        return unfenced.reason(former).equals(Optional.of(Assumption.MAINTENANCE_MODE))
+                && electedWith.leader().equals(Optional.of(former.name()))
+                && electedWith.isVoter(winner.name())
+                && elections.isRollbackUndetectable(winner);
     }
 
     private boolean canReach(Node winner, Node former) {

@@ -4,17 +4,18 @@ import static io.matriarch.engine.decide.rules.Candidacy.LEADERLESS;
 import static io.matriarch.engine.decide.rules.Move.say;
 
 import io.matriarch.engine.decide.election.FormerLeader;
+import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings.SynchronousMode;
-import io.matriarch.engine.model.SyncState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The wait for a leader that was not fenced because of maintenance mode. */
 public final class UnfencedLeaders {
@@ -44,12 +45,14 @@ public final class UnfencedLeaders {
                 .map(otherwise);
     }
 
-    /** Every commit of that leader waits for this standby, so its promotion stops them. */
+    /**
+     * Every commit of that leader waits for this standby, so its promotion stops them. The term
+     * alone does not prove that: a DCS without {@code /sync} may have lost a later set.
+     */
     static boolean isSynchronousStandbyOf(Situation s, String leader) {
-        List<SyncState> sets = s.recorded().syncSets();
+        RecordedState recorded = s.recorded();
         return s.settings().synchronousMode() == SynchronousMode.ON
-                && !sets.isEmpty()
-                && sets.stream()
+                && Stream.concat(Stream.of(recorded.syncKey()), recorded.syncSets().stream())
                         .allMatch(
                                 set ->
                                         set.leader().equals(Optional.of(leader))
