@@ -488,7 +488,12 @@ final class ModelPostgres implements PostgresPort {
         server.applied = Optional.of(config.postgresql());
         StandbyNames names = server.commits().names();
         StandbyNames next = names.onStandby(settings.synchronous());
-        if (server.phase() == Server.Phase.STANDBY && !next.equals(names)) {
+        boolean asynchronous =
+                settings.synchronousMode() == Settings.SynchronousMode.OFF
+                        && view.filter(seen -> seen.sync().isEmpty()).isPresent();
+        if (asynchronous && names.count() > 0) {
+            server.commits().await(StandbyNames.OFF);
+        } else if (server.phase() == Server.Phase.STANDBY && !next.equals(names)) {
             server.commits().await(next);
         }
         view.ifPresent(seen -> server.advanceSlots(seen.status().slots()));

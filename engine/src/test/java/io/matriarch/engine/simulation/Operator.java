@@ -106,16 +106,25 @@ final class Operator {
     }
 
     /**
-     * Patroni prints no remedy. It waits forever for a member with more WAL that cannot lead, if it
-     * lags by more than {@code maximum_lag_on_failover}, and if {@code /failsafe} does not list it.
+     * Patroni prints no remedy. It waits forever for a member with more WAL that cannot lead, and
+     * if it lags by more than {@code maximum_lag_on_failover}.
      */
     boolean patroniWaits() {
         return cluster.store().holder().isEmpty()
                 && candidates().stream()
                         .filter(node -> cluster.voters().contains(node.name()))
                         .findFirst()
-                        .map(best -> best.isPeer() && isBehind(best))
-                        .orElseGet(() -> candidates().stream().anyMatch(Node::isPeer));
+                        .filter(best -> best.isPeer() && isBehind(best))
+                        .isPresent();
+    }
+
+    /**
+     * Patroni also waits if {@code /failsafe} does not list it. No healthy cluster is like that.
+     */
+    private boolean hasOnlyUnlistedPatroniMembers() {
+        return !candidates().isEmpty()
+                && candidates().stream()
+                        .allMatch(node -> node.isPeer() && !cluster.voters().contains(node.name()));
     }
 
     private boolean isBehind(Node member) {
@@ -131,7 +140,7 @@ final class Operator {
     }
 
     private boolean helpPatroni() {
-        boolean waits = patroniWaits();
+        boolean waits = patroniWaits() || hasOnlyUnlistedPatroniMembers();
         if (waits) {
             verdicts.neededOperator(OperatorCause.PATRONI_WAITS);
             run(FAILOVER, candidates().get(0));

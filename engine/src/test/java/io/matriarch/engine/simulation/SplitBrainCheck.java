@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * S6: no two members accept writes at the same time, unless an {@link Assumption} explains it. No
- * assumption explains a promotion beside a primary that the winner can reach.
+ * S6: no two members accept writes at the same time, unless an {@link Assumption} explains it. Only
+ * its synchronous standby may be promoted beside a primary that the winner can reach.
  */
 final class SplitBrainCheck implements Observer, World.Watcher {
     /** A primary counts as reachable only if it was so for this long before the election. */
@@ -34,8 +35,8 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     /** Primaries beside which the lease holder has written. A restored key does not undo that. */
     private final Set<Node> replaced = new HashSet<>();
 
-    /** The {@code /sync} key at the last election. */
-    private SyncState electedWith = SyncState.NONE;
+    /** The leader whose synchronous standby the last winner was, by the DCS and by its own term. */
+    private Optional<String> winnerListedBy = Optional.empty();
 
     private boolean counted;
     private long acquiredAt;
@@ -62,7 +63,7 @@ final class SplitBrainCheck implements Observer, World.Watcher {
         }
         if (operation.proves() > 0 && operation.holderBefore().isEmpty()) {
             acquiredAt = operation.sentAt();
-            electedWith = ClusterCodec.view(store.snapshot()).sync();
+            winnerListedBy = leaderThatLists(node);
         }
         if (operation.verb() == StoreCall.Verb.ACQUIRE
                 && operation.applied()
@@ -180,9 +181,17 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     /** The winner cannot know that it is no longer the synchronous standby of that primary. */
     private boolean reliesOnRestoredSyncKey(Node winner, Node former) {
         return unfenced.reason(former).equals(Optional.of(Assumption.MAINTENANCE_MODE))
-                && electedWith.leader().equals(Optional.of(former.name()))
-                && electedWith.isVoter(winner.name())
+                && winnerListedBy.equals(Optional.of(former.name()))
                 && elections.isRollbackUndetectable(winner);
+    }
+
+    private Optional<String> leaderThatLists(Node member) {
+        SyncState key = ClusterCodec.view(cluster.store().snapshot()).sync();
+        Optional<SyncState> inTerm = member.server().termFile().map(file -> file.term().sync());
+        boolean listed =
+                Stream.concat(Stream.of(key), inTerm.stream())
+                        .allMatch(set -> set.isVoter(member.name()) && set.quorum() == 0);
+        return key.leader().filter(any -> listed);
     }
 
     private boolean canReach(Node winner, Node former) {

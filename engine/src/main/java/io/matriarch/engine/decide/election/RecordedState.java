@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -122,6 +123,14 @@ public record RecordedState(
     /** The synchronous sets that may be in effect. There are two if the sources disagree. */
     public List<SyncState> syncSets() {
         return inEffect(syncKey, Term::sync).filter(set -> !set.isEmpty()).toList();
+    }
+
+    /**
+     * Whether {@code /sync} and the term both have such a synchronous set. A source without a set
+     * counts against it, because the DCS may have been restored.
+     */
+    public boolean isConfirmedByBothSources(Predicate<SyncState> condition) {
+        return condition.test(syncKey) && inEffect(syncKey, Term::sync).allMatch(condition);
     }
 
     /**

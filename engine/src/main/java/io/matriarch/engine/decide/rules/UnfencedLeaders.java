@@ -4,18 +4,18 @@ import static io.matriarch.engine.decide.rules.Candidacy.LEADERLESS;
 import static io.matriarch.engine.decide.rules.Move.say;
 
 import io.matriarch.engine.decide.election.FormerLeader;
-import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.model.SyncState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** The wait for a leader that was not fenced because of maintenance mode. */
 public final class UnfencedLeaders {
@@ -45,19 +45,15 @@ public final class UnfencedLeaders {
                 .map(otherwise);
     }
 
-    /**
-     * Every commit of that leader waits for this standby, so its promotion stops them. The term
-     * alone does not prove that: a DCS without {@code /sync} may have lost a later set.
-     */
+    /** Every commit of that leader waits for this standby, so its promotion stops them. */
     static boolean isSynchronousStandbyOf(Situation s, String leader) {
-        RecordedState recorded = s.recorded();
+        Predicate<SyncState> waitsForThisMember =
+                set ->
+                        set.leader().equals(Optional.of(leader))
+                                && set.isVoter(s.me().name())
+                                && set.quorum() == 0;
         return s.settings().synchronousMode() == SynchronousMode.ON
-                && Stream.concat(Stream.of(recorded.syncKey()), recorded.syncSets().stream())
-                        .allMatch(
-                                set ->
-                                        set.leader().equals(Optional.of(leader))
-                                                && set.isVoter(s.me().name())
-                                                && set.quorum() == 0);
+                && s.recorded().isConfirmedByBothSources(waitsForThisMember);
     }
 
     private static Optional<Move> mayStillWrite(Situation s, FormerLeader leader) {
