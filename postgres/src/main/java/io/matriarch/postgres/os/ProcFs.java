@@ -1,7 +1,9 @@
 package io.matriarch.postgres.os;
 
 import io.matriarch.spi.ErrorText;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
@@ -9,9 +11,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,6 +38,18 @@ public final class ProcFs {
             Pattern.compile(" *+(?:\\S++ ++){4}(\\d++) ++\\d++ ++[1-9]");
 
     private static final Pattern IO_BYTES = Pattern.compile("(?m)^([rw])char: (\\d+)");
+
+    /** A longer {@code execve} may be that of an unrelated process on a hung disk. */
+    private static final Duration EXEC_LIMIT = Duration.ofMillis(500);
+
+    private static final Duration EXEC_POLL = Duration.ofMillis(1);
+    private static final int ENVIRONMENT_BUFFER = 32 * 1024;
+
+    // Fields of /proc/PID/stat, counted from the state.
+    private static final int VSIZE = 20;
+    private static final int START_CODE = 23;
+    private static final int ENV_START = 47;
+    private static final int ENV_END = 48;
 
     private ProcFs() {}
 
@@ -97,13 +113,44 @@ public final class ProcFs {
         return text(pid, "stat").flatMap(Stat::parse);
     }
 
-    /** Variables as NAME=VALUE; empty if they are not ours to read. */
+    /**
+     * Variables as NAME=VALUE; empty if they are not ours to read. The kernel shows none during an
+     * {@code execve}, so this waits briefly for such a call to finish.
+     */
     static List<String> environment(long pid) {
+        long deadline = System.nanoTime() + EXEC_LIMIT.toNanos();
         try {
-            return List.of(text(pid, "environ").orElse("").split("\0"));
-        } catch (Unreadable e) {
-            return List.of(); // another user's: nothing that this daemon has started
+            String variables = readEnvironment(pid);
+            while (variables.isEmpty() && mayHaveEnvironment(pid) && System.nanoTime() < deadline) {
+                LockSupport.parkNanos(EXEC_POLL.toNanos());
+                variables = readEnvironment(pid);
+            }
+            return List.of(variables.split("\0"));
+        } catch (IOException | Unreadable e) {
+            return List.of(); // gone, or another user's: nothing that this daemon has started
         }
+    }
+
+    /** An {@code execve} between two reads would cut the text short, so the first read is large. */
+    private static String readEnvironment(long pid) throws IOException {
+        try (InputStream in = Files.newInputStream(of(pid, "environ"))) {
+            byte[] start = new byte[ENVIRONMENT_BUFFER];
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            bytes.write(start, 0, Math.max(0, in.read(start)));
+            in.transferTo(bytes);
+            return bytes.toString(NativeText.CHARSET);
+        }
+    }
+
+    /** False for a kernel thread, a process that is exiting, and one without any variable. */
+    private static boolean mayHaveEnvironment(long pid) {
+        String stat = text(pid, "stat").orElse("");
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ");
+        if (fields.length <= ENV_END || fields[VSIZE].equals("0")) {
+            return false;
+        }
+        // An execve sets the address of the code after it has set up the environment.
+        return fields[START_CODE].equals("0") || !fields[ENV_START].equals(fields[ENV_END]);
     }
 
     /** The command line; a server process shows its title as the only word. */
