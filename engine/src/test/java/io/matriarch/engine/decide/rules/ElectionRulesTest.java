@@ -12,6 +12,7 @@ import io.matriarch.engine.decide.state.ActionMemory;
 import io.matriarch.engine.decide.state.LeaseWatch;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Vacancy;
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.StandbyNames;
@@ -50,6 +51,11 @@ class ElectionRulesTest {
 
     private static Situations pausedLeaderIs(ServerState state) {
         return afterPause("b").publishingPause("b").silentPeer("b").server("b", state);
+    }
+
+    private static Situations pausedPrimaryWith(SyncState setInTerm) {
+        return pausedLeaderIs(ServerState.PRIMARY)
+                .knowing(term(3, "b", Branch.FIRST, setInTerm).withUnfenced(Set.of("b")));
     }
 
     private static Situations promotionFailed(int secondsAgo) {
@@ -170,21 +176,33 @@ class ElectionRulesTest {
                 arguments(
                         713,
                         "its commits wait for this member",
-                        pausedLeaderIs(ServerState.PRIMARY)
+                        pausedPrimaryWith(sync("b", 0, "a"))
                                 .configured("synchronous_mode", true)
                                 .published("b", 0, "a"),
                         Effect.Acquire.class),
                 arguments(
                         710,
+                        "only the term lists this member",
+                        pausedPrimaryWith(sync("b", 0, "a")).configured("synchronous_mode", true),
+                        Void.class),
+                arguments(
+                        710,
+                        "only the /sync key lists this member",
+                        pausedPrimaryWith(SyncState.NONE)
+                                .configured("synchronous_mode", true)
+                                .published("b", 0, "a"),
+                        Void.class),
+                arguments(
+                        710,
                         "its commits wait for c",
-                        pausedLeaderIs(ServerState.PRIMARY)
+                        pausedPrimaryWith(sync("b", 0, "c"))
                                 .configured("synchronous_mode", true)
                                 .published("b", 0, "c"),
                         Void.class),
                 arguments(
                         710,
                         "c can acknowledge its commits too",
-                        pausedLeaderIs(ServerState.PRIMARY)
+                        pausedPrimaryWith(sync("b", 1, "a", "c"))
                                 .configured("synchronous_mode", "quorum")
                                 .published("b", 1, "a", "c"),
                         Void.class));
