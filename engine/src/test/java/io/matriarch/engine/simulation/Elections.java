@@ -309,8 +309,8 @@ final class Elections implements Observer {
         return isRollbackUndetectable(winner, silent, time);
     }
 
-    /** The same, for the last revision of the term that the DCS has lost. */
-    boolean isRollbackUndetectable(Node winner) {
+    /** Whether the DCS has lost the term's last revision, and the winner cannot learn of it. */
+    boolean isLostRevisionUndetectable(Node winner) {
         return outOfDate && isRollbackUndetectable(winner, revisedBeforeRollbackAt);
     }
 

@@ -182,7 +182,7 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     private boolean reliesOnRestoredSyncKey(Node winner, Node former) {
         return unfenced.reason(former).equals(Optional.of(Assumption.MAINTENANCE_MODE))
                 && winnerListedBy.equals(Optional.of(former.name()))
-                && elections.isRollbackUndetectable(winner);
+                && elections.isLostRevisionUndetectable(winner);
     }
 
     private Optional<String> leaderThatLists(Node member) {
