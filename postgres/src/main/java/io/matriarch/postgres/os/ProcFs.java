@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -145,12 +146,14 @@ public final class ProcFs {
     /** False for a kernel thread, a process that is exiting, and one without any variable. */
     private static boolean mayHaveEnvironment(long pid) {
         String stat = text(pid, "stat").orElse("");
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ");
-        if (fields.length <= ENV_END || fields[VSIZE].equals("0")) {
+        int state = stat.lastIndexOf(')') + 2;
+        IntToLongFunction value = index -> Stat.number(stat, Stat.field(stat, state, index));
+        if (Stat.field(stat, state, ENV_END) < 0 || value.applyAsLong(VSIZE) == 0) {
             return false;
         }
         // An execve sets the address of the code after it has set up the environment.
-        return fields[START_CODE].equals("0") || !fields[ENV_START].equals(fields[ENV_END]);
+        return value.applyAsLong(START_CODE) == 0
+                || value.applyAsLong(ENV_START) != value.applyAsLong(ENV_END);
     }
 
     /** The command line; a server process shows its title as the only word. */
