@@ -126,10 +126,11 @@ public record RecordedState(
     }
 
     /**
-     * Whether {@code /sync} and the term both have such a synchronous set. A source without a set
-     * counts against it, because the DCS may have been restored.
+     * Whether {@code /sync} has such a synchronous set, and the term too, unless there is none or
+     * it is known to be older. An empty set counts against it, because the DCS may have been
+     * restored.
      */
-    public boolean isConfirmedByBothSources(Predicate<SyncState> condition) {
+    public boolean isConfirmedByEachSource(Predicate<SyncState> condition) {
         return condition.test(syncKey) && inEffect(syncKey, Term::sync).allMatch(condition);
     }
 

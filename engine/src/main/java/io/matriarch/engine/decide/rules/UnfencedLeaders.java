@@ -53,7 +53,7 @@ public final class UnfencedLeaders {
                                 && set.isVoter(s.me().name())
                                 && set.quorum() == 0;
         return s.settings().synchronousMode() == SynchronousMode.ON
-                && s.recorded().isConfirmedByBothSources(waitsForThisMember);
+                && s.recorded().isConfirmedByEachSource(waitsForThisMember);
     }
 
     private static Optional<Move> mayStillWrite(Situation s, FormerLeader leader) {
