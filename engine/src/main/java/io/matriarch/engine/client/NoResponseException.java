@@ -1,5 +1,6 @@
 package io.matriarch.engine.client;
 
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
@@ -26,9 +27,21 @@ public final class NoResponseException extends Exception {
     }
 
     static NoResponseException of(ApiAddress address, Throwable failure, Duration timeout) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = unwrap(failure);
         return new NoResponseException(
                 address + " is not reachable: " + reason(cause, timeout), cause);
+    }
+
+    /** Whether an established connection has ended, as opposed to a timeout or a failed connect. */
+    static boolean isClosedConnection(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        return cause instanceof IOException
+                && !(cause instanceof HttpTimeoutException)
+                && mayHaveArrived(cause);
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
     private static String reason(Throwable cause, Duration timeout) {
@@ -50,7 +63,10 @@ public final class NoResponseException extends Exception {
 
     /** Whether the member may have received the request, and may be carrying it out. */
     public boolean mayHaveArrived() {
-        Throwable cause = getCause();
+        return mayHaveArrived(getCause());
+    }
+
+    private static boolean mayHaveArrived(Throwable cause) {
         return !(cause == null
                 || cause instanceof ConnectException
                 || cause instanceof HttpConnectTimeoutException

@@ -98,6 +98,9 @@ public final class RestClient implements MemberApi {
      * A client for the daemon. With a client certificate it verifies the server's chain, but never
      * the host name.
      *
+     * <p>A server can close an idle connection just as a request is sent on it. This client then
+     * sends the request once more, so it is only for requests that are safe to repeat.
+     *
      * @throws IllegalArgumentException if a TLS file is unusable
      */
     public static RestClient ofMember(CtlConfig config) {
@@ -188,7 +191,13 @@ public final class RestClient implements MemberApi {
         long millis = Math.max(1, timeout.toMillis());
         request.timeout(Duration.ofMillis(millis));
         Exchange exchange = new Exchange();
-        return begin(to, path, exchange, uri -> request.uri(uri).build())
+        Function<URI, HttpRequest> build = uri -> request.uri(uri).build();
+        return begin(to, path, exchange, build)
+                .exceptionallyCompose(
+                        failure ->
+                                !operator && exchange.wasDropped(failure)
+                                        ? begin(to, path, exchange, build)
+                                        : CompletableFuture.failedFuture(failure))
                 .orTimeout(millis, TimeUnit.MILLISECONDS)
                 .handle(
                         (response, failure) -> {
@@ -206,6 +215,7 @@ public final class RestClient implements MemberApi {
     private static final class Exchange {
         private Optional<CompletableFuture<?>> inFlight = Optional.empty();
         private boolean cancelled;
+        private volatile boolean responded;
         private volatile CompletableFuture<?> lookup = CompletableFuture.completedFuture(null);
 
         CompletableFuture<Resolution> resolve(String host) {
@@ -217,6 +227,11 @@ public final class RestClient implements MemberApi {
         /** A timeout is the fault of DNS if the lookup has not ended. */
         Throwable cause(Throwable failure) {
             return lookup.isDone() ? failure : new UnknownHostException("the lookup timed out");
+        }
+
+        /** The server has closed the connection before the headers of a response. */
+        boolean wasDropped(Throwable failure) {
+            return !responded && NoResponseException.isClosedConnection(failure);
         }
 
         synchronized <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> sending) {
@@ -239,11 +254,12 @@ public final class RestClient implements MemberApi {
             ApiAddress to, String path, Exchange exchange, Function<URI, HttpRequest> request) {
         int maxResponseBytes = operator ? MAX_RESPONSE_BYTES : InputLimits.MAX_BYTES;
         HttpResponse.BodyHandler<String> text =
-                response ->
-                        new LimitedBody(
-                                maxResponseBytes,
-                                RestResponse.charset(
-                                        response.headers().firstValue("Content-Type")));
+                response -> {
+                    exchange.responded = true;
+                    return new LimitedBody(
+                            maxResponseBytes,
+                            RestResponse.charset(response.headers().firstValue("Content-Type")));
+                };
         String host = to.place().asciiHost();
         // The daemon waits neither for DNS nor for TLS to be set up.
         if (HostResolver.isAddress(host) && (!isTls(to) || tlsClients.containsKey(ANY))) {

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The client against sockets that answer as the peer does, or not at all. */
 class RestClientTest {
     private static final Duration BUDGET = Duration.ofSeconds(60);
+    private static final String OK = "HTTP/1.0 200 OK\r\n\r\n";
     private final RestClient client = RestClient.ofMember(config());
 
     @Test
@@ -53,6 +55,42 @@ class RestClientTest {
         }
         try (Peer peer = new Peer("HTTP/1.0 503 Service Unavailable\r\n\r\n", true)) {
             assertThat(client.get(peer.url(), "/replica", BUDGET).status()).isEqualTo(503);
+        }
+    }
+
+    @Test
+    void aMemberRepeatsAPostOnceIfTheConnectionClosesWithoutAResponse() throws Exception {
+        try (Peer peer = new Peer(1, OK, true)) {
+            assertThat(client.post(peer.url(), "/restore", "{}", BUDGET).status()).isEqualTo(200);
+        }
+        try (Peer peer = new Peer(2, OK, true)) {
+            assertThatThrownBy(() -> client.post(peer.url(), "/restore", "{}", BUDGET))
+                    .isInstanceOf(NoResponseException.class);
+            assertThat(peer.received).isNotDone();
+        }
+    }
+
+    @Test
+    void aMemberDoesNotRepeatAPostWhoseResponseIsCutShort() throws Exception {
+        try (Peer peer = new Peer("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf", true)) {
+            // A second request would time out, because the server accepts only one connection.
+            assertThatThrownBy(() -> client.post(peer.url(), "/restore", "{}", BUDGET))
+                    .isInstanceOf(NoResponseException.class)
+                    .cause()
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(HttpTimeoutException.class);
+        }
+    }
+
+    @Test
+    void matriarchctlNeverRepeatsAPost() throws Exception {
+        RestClient operator = RestClient.ofOperator(config(), IllegalArgumentException::new);
+        try (Peer peer = new Peer(1, OK, true)) {
+            assertThatThrownBy(() -> operator.post(peer.url(), "/restart", "{}", BUDGET))
+                    .isInstanceOfSatisfying(
+                            NoResponseException.class,
+                            failure -> assertThat(failure.mayHaveArrived()).isTrue());
+            assertThat(peer.received).isNotDone();
         }
     }
 
@@ -207,14 +245,30 @@ class RestClientTest {
         private final CompletableFuture<Void> done = new CompletableFuture<>();
 
         Peer(String answer, boolean close) throws IOException {
+            this(0, answer, close);
+        }
+
+        /**
+         * @param dropped so many connections before that one are closed without a response
+         */
+        Peer(int dropped, String answer, boolean close) throws IOException {
             socket = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-            Thread thread = new Thread(() -> serve(answer, close));
+            Thread thread = new Thread(() -> serve(dropped, answer, close));
             thread.setDaemon(true);
             thread.start();
         }
 
-        private void serve(String answer, boolean close) {
-            try (Socket client = socket.accept()) {
+        private Socket acceptAfter(int dropped) throws IOException {
+            for (int count = 0; count < dropped; count++) {
+                try (Socket client = socket.accept()) {
+                    readRequest(client.getInputStream());
+                }
+            }
+            return socket.accept();
+        }
+
+        private void serve(int dropped, String answer, boolean close) {
+            try (Socket client = acceptAfter(dropped)) {
                 received.complete(readRequest(client.getInputStream()));
                 client.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
                 client.getOutputStream().flush();
