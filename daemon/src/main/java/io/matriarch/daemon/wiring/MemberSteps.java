@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionStage;
 
 /** A procedure's work on this member. Only {@link #run} and {@link #activity} may block. */
 interface MemberSteps {
-    StepResult run(Directive.Run step);
+    /**
+     * @param warnings gets what the operator should know, even if the step then fails
+     */
+    StepResult run(Directive.Run step, List<String> warnings);
 
     void cancel();
 

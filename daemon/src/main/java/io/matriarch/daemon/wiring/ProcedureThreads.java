@@ -13,6 +13,8 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -93,19 +95,25 @@ final class ProcedureThreads implements ProcedurePort, AutoCloseable {
         sampleActivity();
         submit(
                 steps,
-                () -> {
-                    try {
-                        return member.run(step);
-                    } catch (RuntimeException e) {
-                        LOG.error(
-                                "step \"{}\" of the {} failed unexpectedly", step.step(), name, e);
-                        return StepResult.failed(ErrorText.of(e), false);
-                    }
-                },
+                () -> runStep(step),
                 result -> {
                     sampling.cancel();
                     to.accept(result);
                 });
+    }
+
+    /** Blocks. Call on {@link #steps}. */
+    StepResult runStep(Directive.Run step) {
+        List<String> warnings = new ArrayList<>();
+        StepResult result;
+        try {
+            result = member.run(step, warnings);
+        } catch (RuntimeException e) {
+            LOG.error("step \"{}\" of the {} failed unexpectedly", step.step(), name, e);
+            result = StepResult.failed(ErrorText.of(e), false);
+        }
+        warnings.forEach(LOG::warn);
+        return result.withWarnings(warnings);
     }
 
     private void sampleActivity() {

@@ -10,7 +10,6 @@ import io.matriarch.postgres.restore.MemberRestore;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -21,10 +20,9 @@ record RestoreStepExecutor(MemberRestore restore, MemberControl member) implemen
     private static final Logger LOG = LoggerFactory.getLogger(RestoreStepExecutor.class);
 
     @Override
-    public StepResult run(Directive.Run run) {
+    public StepResult run(Directive.Run run, List<String> warnings) {
         RestoreTask task = (RestoreTask) run;
         RestoreStep step = task.kind();
-        List<String> warnings = new ArrayList<>();
         try {
             LOG.info("began step \"{}\" of the restore", step.text());
             if (step == RestoreStep.STOP
@@ -37,8 +35,7 @@ record RestoreStepExecutor(MemberRestore restore, MemberControl member) implemen
                 warnings.addAll(MemberSteps.poolerErrors(member.poolers().release(), warnings));
             }
             restore.run(task, warnings);
-            warnings.forEach(LOG::warn);
-            return StepResult.done(warnings);
+            return StepResult.DONE;
         } catch (IOException | SQLException e) {
             LOG.error("could not run step \"{}\" of the restore: {}", step.text(), ErrorText.of(e));
             return StepResult.failed(ErrorText.of(e), false);

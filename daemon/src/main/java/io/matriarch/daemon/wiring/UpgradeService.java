@@ -25,7 +25,6 @@ final class UpgradeService extends ProcedureService {
     private final MemberControl member;
     private final UpgradeConnections cluster;
     private final MemberUpgrade upgrade;
-    private final UpgradeStepExecutor executor;
 
     UpgradeService(LocalProcedures local, UpgradeConnections cluster, Scheduler scheduler) {
         this(
@@ -44,7 +43,6 @@ final class UpgradeService extends ProcedureService {
         this.member = cluster.member;
         this.cluster = cluster;
         this.upgrade = executor.upgrade();
-        this.executor = executor;
     }
 
     @Override
@@ -88,7 +86,7 @@ final class UpgradeService extends ProcedureService {
                                 "the daemons run this upgrade, and do not accept steps from a client");
                     }
                     Optional<String> failure =
-                            executor.run(UpgradeTask.read(step, request)).failure();
+                            port.runStep(UpgradeTask.read(step, request)).failure();
                     if (failure.isPresent()) {
                         throw new IOException(failure.get());
                     }

@@ -12,7 +12,6 @@ import io.matriarch.postgres.upgrade.MemberUpgrade;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -23,16 +22,14 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) implemen
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeStepExecutor.class);
 
     @Override
-    public StepResult run(Directive.Run run) {
+    public StepResult run(Directive.Run run, List<String> warnings) {
         UpgradeTask task = (UpgradeTask) run;
         UpgradeStep step = task.kind();
-        List<String> warnings = new ArrayList<>();
         try {
             LOG.info("began step \"{}\" of the major upgrade", step.text());
             dispatch(task, warnings);
             upgrade.completed(step);
-            warnings.forEach(LOG::warn);
-            return StepResult.done(warnings);
+            return StepResult.DONE;
         } catch (IOException | SQLException e) {
             LOG.error(
                     "could not run step \"{}\" of the major upgrade: {}",
