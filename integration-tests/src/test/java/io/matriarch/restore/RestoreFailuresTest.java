@@ -75,6 +75,32 @@ class RestoreFailuresTest {
     }
 
     @Test
+    void archivesTheCurrentWalWhileTheStatusQueryFails() throws Exception {
+        Node leader = lab.start(LabBackupTool.COMMAND, 15, 1);
+        leader.execute("alter function pg_get_replication_slots rename to hidden");
+        leader.execute(
+                "select pg_terminate_backend(pid) from pg_stat_activity where application_name like 'Patroni%'");
+        cluster.await(
+                "a member key without a timeline",
+                () -> !leader.request("GET", "/cluster", "").body().contains("\"timeline\""));
+        leader.execute("insert into orders values (1001)");
+
+        lab.restore("--to-end").succeed();
+        assertThat(lab.queryRestored("select count(*) from orders")).isEqualTo("1001");
+    }
+
+    @Test
+    void saysWhyTheCurrentWalWasNotArchived() throws Exception {
+        Node leader = lab.start(LabBackupTool.COMMAND, 15, 1);
+        lab.archive(leader);
+        leader.execute("alter function pg_switch_wal rename to hidden");
+
+        assertThat(lab.restore("--to-time", RestoreLab.now(leader)).fail())
+                .contains("could not archive the primary's current WAL", "the archive ends");
+        assertThat(leader.logLines("could not archive the primary's current WAL")).isNotEmpty();
+    }
+
+    @Test
     void passesRaisedLimitsAndOffersATargetBeforeALock() throws Exception {
         Node leader = lab.start(LabBackupTool.COMMAND, 13, 1);
         lab.members.configure(Map.of("parameters", Map.of("max_connections", 120)));

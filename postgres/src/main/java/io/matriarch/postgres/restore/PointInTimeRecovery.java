@@ -230,7 +230,7 @@ record PointInTimeRecovery(
                         .filter(
                                 it ->
                                         view.isInService(it.name())
-                                                && it.timeline() == timeline
+                                                && timelineOf(it, view) == timeline
                                                 && view.systemId().equals(systemId));
         try {
             return leader.isEmpty()
@@ -242,11 +242,17 @@ record PointInTimeRecovery(
         } catch (IOException e) {
             server.programs().cancellation().check();
             String text = "could not archive the primary's current WAL: " + ErrorText.of(e);
-            if (target.kind() == RestoreTarget.Kind.END) {
+            // A primary that does not respond to its own daemon must not prevent a restore.
+            if (target.kind() == RestoreTarget.Kind.END && leader.get().timeline() > 0) {
                 throw new IOException(text, e);
             }
             warnings.add(text);
             return Optional.empty();
         }
+    }
+
+    /** A member key has no timeline after a status query that was slow or has failed. */
+    private static int timelineOf(Member leader, ClusterView view) {
+        return leader.timeline() > 0 ? leader.timeline() : Math.max(1, view.timeline());
     }
 }
