@@ -55,6 +55,10 @@ class RestoredDataTest {
 
         assertThat(lab.restore("--test", "--timeline=2").succeed())
                 .contains("along timeline 2", "test has passed");
+
+        lab.members.shell("echo damaged | tee second/backup/demo/backup.info*");
+        assertThat(lab.restore("--to-time", "2 days ago").fail())
+                .contains("no backup can reach", "could not read repo2");
     }
 
     @ParameterizedTest

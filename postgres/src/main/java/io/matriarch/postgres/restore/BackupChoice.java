@@ -95,7 +95,7 @@ final class BackupChoice {
     private RestoreSource newest(List<String> labels) throws IOException {
         Optional<String> named = target.backup();
         if (named.isPresent() && !labels.contains(named.get())) {
-            throw new IOException("the repository has no backup \"" + named.get() + "\"");
+            throw noBackup("the repository has no backup \"" + named.get() + "\"");
         }
         if (labels.isEmpty()) {
             throw new IOException("the repository has no complete backup; check restore.name");
@@ -122,13 +122,22 @@ final class BackupChoice {
             }
         }
         Rejection last = rejections.get(rejections.size() - 1);
-        throw new IOException(
+        throw noBackup(
                 "no backup can reach %s. The %s backup is %s, and %s"
                         .formatted(
                                 target.describe(),
                                 named.isPresent() ? "chosen" : "oldest",
                                 last.label,
                                 last.reason));
+    }
+
+    /** The backup that is needed may be in a repository that cannot be read. */
+    private IOException noBackup(String reason) throws IOException {
+        List<String> unreadable = tool.unreadableRepositories();
+        return new IOException(
+                unreadable.isEmpty()
+                        ? reason
+                        : reason + "; could not read " + String.join(", ", unreadable));
     }
 
     private Optional<String> objection(Backup backup) throws IOException {
