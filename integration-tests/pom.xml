@@ -80,7 +80,11 @@
         <configuration>
           <!-- Classes that start no cluster come last, so that no process waits long for the others. -->
           <runOrder>reversealphabetical</runOrder>
-          <systemPropertyVariables><matriarch.home>${tests.home}</matriarch.home></systemPropertyVariables>
+          <systemPropertyVariables>
+            <matriarch.home>${tests.home}</matriarch.home>
+            <!-- As in the launcher of matriarchctl: a POST must not meet a connection that the daemon closes as idle. -->
+            <jdk.httpclient.keepalive.timeout>5</jdk.httpclient.keepalive.timeout>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
