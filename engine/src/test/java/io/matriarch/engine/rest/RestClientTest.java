@@ -249,7 +249,7 @@ class RestClientTest {
         }
 
         /**
-         * @param dropped so many connections before that one are closed without a response
+         * @param dropped the number of connections to close without a response first
          */
         Peer(int dropped, String answer, boolean close) throws IOException {
             socket = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());

@@ -126,9 +126,9 @@ public record RecordedState(
     }
 
     /**
-     * Whether {@code /sync} has such a synchronous set, and the term too, unless there is none or
-     * it is known to be older. An empty set counts against it, because the DCS may have been
-     * restored.
+     * Whether {@code /sync} and the term both have such a synchronous set. A term that is missing
+     * or known to be older is ignored. An empty set counts against it, because the DCS may have
+     * been restored.
      */
     public boolean isConfirmedByEachSource(Predicate<SyncState> condition) {
         return condition.test(syncKey) && inEffect(syncKey, Term::sync).allMatch(condition);
