@@ -6,7 +6,6 @@ import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.postgres.restore.RestoreCluster;
 import java.io.IOException;
@@ -37,10 +36,8 @@ final class RestoreConnections extends ClusterConnections implements RestoreClus
     }
 
     @Override
-    public Lsn archiveWal(String leader) throws IOException {
-        return Lsn.parse(
-                request(leader, Map.of("step", "archive"), Archived.class, ARCHIVE_LIMIT)
-                        .position());
+    public Archived archiveWal(String leader) throws IOException {
+        return request(leader, Map.of("step", "archive"), Archived.class, ARCHIVE_LIMIT);
     }
 
     @Override

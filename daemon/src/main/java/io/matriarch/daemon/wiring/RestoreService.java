@@ -84,7 +84,7 @@ final class RestoreService extends ProcedureService {
                                 .map(it -> BackupsDocument.of(it, member.report().settings())));
             }
             case "effects" -> new StepDocuments.Effects(restore.effects());
-            case "archive" -> new StepDocuments.Archived(restore.archiveWal().toString());
+            case "archive" -> restore.archiveWal();
             case "commits" ->
                     new StepDocuments.Commits(restore.commitsSince(request.integer("timeline")));
             default ->

@@ -69,7 +69,10 @@ class DocumentReadingTest {
                         "obstacles notes awaited_slots"),
                 sample(StepDocuments.RestoreCheck.class, "{'source': 's', 'notes': []}", "source"),
                 sample(StepDocuments.Effects.class, "{'notes': ['n']}", ""),
-                sample(StepDocuments.Archived.class, "{'position': '0/1'}", "position"),
+                sample(
+                        StepDocuments.Archived.class,
+                        "{'position': '0/1', 'timeline': 2}",
+                        "position"),
                 sample(StepDocuments.Commits.class, "{'summary': 's'}", "summary"),
                 sample(StepDocuments.PackagePart.class, "{'data': ''}", "data"),
                 sample(StepDocuments.Ignored.class, "{}", ""));

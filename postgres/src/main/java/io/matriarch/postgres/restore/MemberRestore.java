@@ -1,8 +1,8 @@
 package io.matriarch.postgres.restore;
 
+import io.matriarch.engine.api.StepDocuments.Archived;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.GeneratedCluster;
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreState;
@@ -94,7 +94,7 @@ public final class MemberRestore {
     }
 
     /** See {@link PrimaryRequests#archiveWal}. */
-    public Lsn archiveWal() throws IOException, SQLException {
+    public Archived archiveWal() throws IOException, SQLException {
         return new PrimaryRequests(installation, server, new Cancellation()).archiveWal();
     }
 

@@ -6,6 +6,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.restore.PgBackRestInfo;
 import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -181,11 +182,7 @@ final class PgBackRest implements BackupTool {
                         .findFirst()
                         .orElseThrow();
         repositories.put(label, key.integer("repo-key"));
-        int timeline =
-                backup.child("archive")
-                        .text("stop")
-                        .map(name -> Integer.parseInt(name.substring(0, 8), 16))
-                        .orElse(1);
+        int timeline = backup.child("archive").text("stop").map(WalDirectory::timelineOf).orElse(1);
         return new Backup(
                 label,
                 finishedAt(backup),

@@ -1,15 +1,12 @@
 package io.matriarch.postgres.restore;
 
-import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.model.Member;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -169,7 +166,8 @@ record PointInTimeRecovery(
     /** Empty if the operator or the DCS has named the timeline, or if the archive has no other. */
     private Optional<String> otherBranches(RestoreTarget target, ReplayPosition end)
             throws IOException {
-        if (target.timeline().isPresent() || cluster.read().systemId().equals(systemId())) {
+        if (target.timeline().isPresent()
+                || cluster.read().systemId().equals(Optional.of(systemId()))) {
             return Optional.empty();
         }
         RestoredCopy copy = RestoredCopy.require(directory());
@@ -186,8 +184,8 @@ record PointInTimeRecovery(
                                                 .collect(Collectors.joining(", "))));
     }
 
-    private Optional<String> systemId() throws IOException {
-        return Optional.of(server.programs().systemId(server.data()));
+    private String systemId() throws IOException {
+        return server.programs().systemId(server.data());
     }
 
     private ReplayPosition reach(RestoreTarget target) throws IOException, SQLException {
@@ -196,13 +194,12 @@ record PointInTimeRecovery(
             backups.fetchOrReuse(
                     target); // There may have been a failover while the backup was restored.
         }
-        Optional<Lsn> now = archiveCurrentWal(target);
+        boolean toEnd = target.kind() == RestoreTarget.Kind.END;
+        Optional<Lsn> now =
+                new CurrentWal(cluster, server.programs().cancellation(), warnings)
+                        .archive(systemId(), RestoredCopy.require(directory()).timeline(), toEnd);
         ReplayPosition end =
-                replayer()
-                        .run(
-                                now.filter(any -> target.kind() == RestoreTarget.Kind.END)
-                                        .map(target::before)
-                                        .orElse(target));
+                replayer().run(now.filter(any -> toEnd).map(target::before).orElse(target));
         Optional<Lsn> earlier =
                 server.acceptsLogins() ? beforeUncommittedEffects(end) : Optional.empty();
         if (earlier.isPresent() && backups.canReach(target.before(earlier.get()))) {
@@ -215,44 +212,5 @@ record PointInTimeRecovery(
         RestoredCopy.require(directory()).pausedAt(target, end).save(directory());
         server.gate().settle();
         return end;
-    }
-
-    /**
-     * A target needs a later commit in the archive. Returns the primary's position before that
-     * commit.
-     */
-    private Optional<Lsn> archiveCurrentWal(RestoreTarget target) throws IOException {
-        ClusterView view = cluster.read();
-        int timeline = RestoredCopy.require(directory()).timeline();
-        Optional<String> systemId = systemId();
-        Optional<Member> leader =
-                view.leaderMember()
-                        .filter(
-                                it ->
-                                        view.isInService(it.name())
-                                                && timelineOf(it, view) == timeline
-                                                && view.systemId().equals(systemId));
-        try {
-            return leader.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(
-                            server.programs()
-                                    .cancellation()
-                                    .await(() -> cluster.archiveWal(leader.get().name())));
-        } catch (IOException e) {
-            server.programs().cancellation().check();
-            String text = "could not archive the primary's current WAL: " + ErrorText.of(e);
-            // A primary that does not respond to its own daemon must not prevent a restore.
-            if (target.kind() == RestoreTarget.Kind.END && leader.get().timeline() > 0) {
-                throw new IOException(text, e);
-            }
-            warnings.add(text);
-            return Optional.empty();
-        }
-    }
-
-    /** A member key has no timeline after a status query that was slow or has failed. */
-    private static int timelineOf(Member leader, ClusterView view) {
-        return leader.timeline() > 0 ? leader.timeline() : Math.max(1, view.timeline());
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.restore;
 
+import io.matriarch.engine.api.StepDocuments.Archived;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.FileTree;
@@ -30,13 +31,16 @@ record PrimaryRequests(
     /**
      * Commits a transaction, and waits until it is archived. Returns a position before that commit.
      */
-    Lsn archiveWal() throws IOException, SQLException {
-        return commitAndArchive().position;
+    Archived archiveWal() throws IOException, SQLException {
+        Commit commit = commitAndArchive();
+        return new Archived(
+                commit.position.toString(),
+                Optional.of((long) WalDirectory.timelineOf(commit.segment)));
     }
 
-    private record Archived(Lsn position, String segment) {}
+    private record Commit(Lsn position, String segment) {}
 
-    private Archived commitAndArchive() throws IOException, SQLException {
+    private Commit commitAndArchive() throws IOException, SQLException {
         try (Connection connection = server.connect()) {
             Lsn position =
                     Lsn.parse(
@@ -50,7 +54,7 @@ record PrimaryRequests(
                                     "SELECT pg_catalog.pg_walfile_name(pg_catalog.pg_switch_wal())")
                             .get(0);
             awaitArchiver(segment);
-            return new Archived(position, segment);
+            return new Commit(position, segment);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.matriarch.postgres.restore;
 
-import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.api.StepDocuments.Archived;
 import io.matriarch.postgres.procedure.ProcedureCluster;
 import java.io.IOException;
 import java.util.Map;
@@ -9,7 +9,7 @@ import java.util.Optional;
 /** What the steps of a restore need from the DCS and the other members. All calls block. */
 public interface RestoreCluster extends ProcedureCluster {
     /** Calls {@link MemberRestore#archiveWal} on that member. */
-    Lsn archiveWal(String leader) throws IOException;
+    Archived archiveWal(String leader) throws IOException;
 
     /** The role in {@code poolers.username}. */
     Optional<String> poolerRole();

@@ -157,11 +157,16 @@ public final class WalDirectory {
         }
     }
 
+    /** The timeline in the name of a segment or a history file. */
+    public static int timelineOf(String fileName) {
+        return Integer.parseInt(fileName.substring(0, TIMELINE_DIGITS), 16);
+    }
+
     /** The timelines that have a history file, newest first. */
     public static List<Integer> timelines(List<String> fileNames) {
         return fileNames.stream()
                 .filter(name -> HISTORY.matcher(name).matches())
-                .map(name -> Integer.parseInt(name.substring(0, TIMELINE_DIGITS), 16))
+                .map(WalDirectory::timelineOf)
                 .sorted(Comparator.reverseOrder())
                 .toList();
     }
