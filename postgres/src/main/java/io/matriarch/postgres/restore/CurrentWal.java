@@ -33,7 +33,8 @@ record CurrentWal(RestoreCluster cluster, Cancellation cancellation, List<String
         }
         Optional<Member> primary = view.leaderMember().filter(it -> view.isInService(it.name()));
         if (primary.isEmpty()) {
-            warnings.add("Warning: no primary is running. " + CONSEQUENCE);
+            // This is expected in a rebuild, so it is not marked as a warning.
+            warnings.add("No primary is running. " + CONSEQUENCE);
             return Optional.empty();
         }
         Member leader = primary.get();

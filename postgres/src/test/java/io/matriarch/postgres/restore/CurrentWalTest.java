@@ -76,12 +76,12 @@ class CurrentWalTest {
     }
 
     @Test
-    void warnsIfNoPrimaryIsRunning() throws IOException {
+    void saysThatNoPrimaryIsRunning() throws IOException {
         cluster.view = view("stopped", 0);
 
         assertThat(archive(SYSTEM_ID, true)).isEmpty();
         assertThat(cluster.asked).isFalse();
-        assertThat(warnings).singleElement().asString().contains("no primary is running");
+        assertThat(warnings).singleElement().asString().startsWith("No primary is running");
     }
 
     @Test
