@@ -2,7 +2,7 @@
 # Set the CI variable MATRIARCH_DISTRIBUTION to the URL of the Matriarch distribution (tar.gz) that you build against.
 # To make that archive from Matriarch's sources: dev/build && tar -C distribution/target -czf matriarch.tar.gz matriarch
 default:
-  image: maven:3.9-eclipse-temurin-17
+  image: maven:3-eclipse-temurin-25
 
 variables:
   MAVEN_OPTS: -Dmaven.repo.local=$CI_PROJECT_DIR/.m2

@@ -10,7 +10,7 @@
   <name>Matriarch on an SQL database</name>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <matriarch.version>0.4.0</matriarch.version>
     <!-- The folder repo/ of a distribution; the default fits this project inside its examples/. -->

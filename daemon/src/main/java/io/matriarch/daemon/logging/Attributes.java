@@ -48,7 +48,7 @@ final class Attributes {
             case "name" -> event.getLoggerName();
             case "process" -> PROCESS;
             case "processName" -> "MainProcess";
-            case "thread" -> Thread.currentThread().getId();
+            case "thread" -> Thread.currentThread().threadId();
             case "threadName" -> event.getThreadName();
             default -> ofCaller(name, event);
         };
