@@ -26,24 +26,38 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code apply} of 41ff4aca has written for backups, a database and a virtual IP address. */
+/** What {@code apply} of a release has written for backups, a database and a virtual IP address. */
+@ParameterizedClass
+@CsvSource({
+    "41ff4aca, 0f38a5a7, ebb7d61ef82e7f9531513d9243b33f9356f93a7277a6d324",
+    "b2202e93, 0194fe22, 6a51f519043006b25fce9dadc846ab240d47f9e958dadd81"
+})
 class ReleaseAppliedClusterTest {
-    private static final Path SAMPLE = Path.of("../dev/release-samples/41ff4aca/applied");
-    private static final Path HOSTS = SAMPLE.resolveSibling("hosts");
+    private final Path sample;
+    private final String revisionId;
+    private final String password;
 
     @TempDir private Path directory;
     private ClusterDirectory cluster;
     private ClusterSpec spec;
     private ClusterFiles files;
 
+    ReleaseAppliedClusterTest(String release, String revisionId, String password) {
+        this.sample = Path.of("../dev/release-samples", release, "applied");
+        this.revisionId = revisionId;
+        this.password = password;
+    }
+
     @BeforeEach
     void copySample() throws IOException {
-        try (Stream<Path> all = Files.walk(SAMPLE)) {
+        try (Stream<Path> all = Files.walk(sample)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
-                Path target = directory.resolve(SAMPLE.relativize(file));
+                Path target = directory.resolve(sample.relativize(file));
                 Files.createDirectories(target.getParent());
                 Files.writeString(
                         target,
@@ -74,14 +88,13 @@ class ReleaseAppliedClusterTest {
     void noFileCountsAsEditedAndNoKeyOrPasswordChanges() {
         assertThat(files.edits()).isEmpty();
         assertThat(files.changed().keySet()).allMatch(name -> name.matches(".*\\.(yml|sh)"));
-        assertThat(files.passwordOf("shop admin"))
-                .isEqualTo("ebb7d61ef82e7f9531513d9243b33f9356f93a7277a6d324");
+        assertThat(files.passwordOf("shop admin")).isEqualTo(password);
     }
 
     @Test
     void theDirectoryHasTheRevisionOfTheHosts() throws IOException {
         Revision host = Revision.parse(read("pg1", "matriarch/.revision")).orElseThrow();
-        assertThat(host).isEqualTo(new Revision(1, "0f38a5a7"));
+        assertThat(host).isEqualTo(new Revision(1, revisionId));
         assertThat(cluster.revision()).contains(host);
     }
 
@@ -93,7 +106,7 @@ class ReleaseAppliedClusterTest {
                         .get(0);
         String start = string.libpq().split("&target_session_attrs")[0];
         assertThat(start).contains("@10.77.0.100:5432/", "shop%2Badmin.pgpass");
-        assertThat(SAMPLE.resolve(string.fileName())).content().startsWith(start);
+        assertThat(sample.resolve(string.fileName())).content().startsWith(start);
     }
 
     @ParameterizedTest
@@ -122,7 +135,7 @@ class ReleaseAppliedClusterTest {
                 .contains("10.77.0.100");
     }
 
-    private static String read(String host, String file) throws IOException {
-        return Files.readString(HOSTS.resolve(host).resolve(file));
+    private String read(String host, String file) throws IOException {
+        return Files.readString(sample.resolveSibling("hosts").resolve(host).resolve(file));
     }
 }

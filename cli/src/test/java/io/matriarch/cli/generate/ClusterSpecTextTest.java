@@ -121,7 +121,9 @@ class ClusterSpecTextTest {
                 "602306fa/generated",
                 "2509132e/generated",
                 "41ff4aca/generated",
-                "41ff4aca/applied"
+                "41ff4aca/applied",
+                "b2202e93/generated",
+                "b2202e93/applied"
             })
     void aFileOfAReleaseKeepsItsValues(String sample) throws IOException {
         ClusterSpec cluster =

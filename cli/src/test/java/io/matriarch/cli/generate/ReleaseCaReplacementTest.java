@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A replacement of the CA that a release has begun. */
 class ReleaseCaReplacementTest {
     @ParameterizedTest
-    @ValueSource(strings = {"2509132e", "41ff4aca"})
+    @ValueSource(strings = {"2509132e", "41ff4aca", "b2202e93"})
     void theNextStepSwitchesToTheAddedCa(String release, @TempDir Path directory) throws Exception {
         Path sample = Path.of("../dev/release-samples", release);
         Files.copy(sample.resolve("generated/ca.key"), directory.resolve("ca.key"));

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The directory that {@code generate cluster} of a release has written. */
 @ParameterizedClass
-@ValueSource(strings = {"602306fa", "2509132e", "41ff4aca"})
+@ValueSource(strings = {"602306fa", "2509132e", "41ff4aca", "b2202e93"})
 class ReleaseClusterDirectoryTest {
     private static final String RECORDED_PATH = "/var/tmp/sample/generated";
 

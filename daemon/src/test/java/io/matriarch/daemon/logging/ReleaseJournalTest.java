@@ -20,7 +20,7 @@ class ReleaseJournalTest {
     @TempDir private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void everyEntryIsRead(String release) throws IOException {
         Path sample = Path.of("../dev/release-samples", release, "pg2/data.journal");
         Files.copy(sample, directory.resolve("data.journal"));

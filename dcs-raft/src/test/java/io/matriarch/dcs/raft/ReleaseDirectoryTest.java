@@ -35,7 +35,16 @@ class ReleaseDirectoryTest {
 
     /** The directory was copied while the voter ran, so it has a snapshot and an open log. */
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(
+            strings = {
+                "72babd6",
+                "8fb68d3f",
+                "defdaa03",
+                "602306fa",
+                "2509132e",
+                "41ff4aca",
+                "b2202e93"
+            })
     void allKeysAreThere(String release) throws IOException {
         Map<String, String> keys = keysIn(release + "/raft.zip");
         Map<String, String> recorded = recordedKeys(release + "/keys.txt");
@@ -48,7 +57,8 @@ class ReleaseDirectoryTest {
         "defdaa03, 00000000-6b31-1bcd-8d6f-b9229c22ef4a",
         "602306fa, 00000000-6b34-e49e-9e85-ea22c3cd0a1f",
         "2509132e, 00000000-6b38-7dae-b98a-9e9635879399",
-        "41ff4aca, 00000000-6b3b-e78c-a77f-52a9a2f4d76e"
+        "41ff4aca, 00000000-6b3b-e78c-a77f-52a9a2f4d76e",
+        "b2202e93, 00000000-6b41-d331-a822-4de4a5718a4e"
     })
     void aRecoveredGroupKeepsItsIdentityAndItsKeys(String release, String identity)
             throws IOException {

@@ -3,6 +3,7 @@ package io.matriarch.engine.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.HistoryLine;
@@ -64,7 +65,8 @@ class ReleaseKeysTest {
         "defdaa03, true, true",
         "602306fa, true, true",
         "2509132e, true, true",
-        "41ff4aca, true, true"
+        "41ff4aca, true, true",
+        "b2202e93, true, true"
     })
     void theClusterAfterASwitchover(String release, boolean synchronous, boolean terms)
             throws IOException {
@@ -93,11 +95,12 @@ class ReleaseKeysTest {
 
     @ParameterizedTest
     @CsvSource({
-        "602306fa, 88093752, 88093184",
-        "2509132e, 88093864, 88093184",
-        "41ff4aca, 88093640, 88093640"
+        "602306fa, 88093752, 88093752, 88093184",
+        "2509132e, 88093864, 88093864, 88093184",
+        "41ff4aca, 88093640, 88093640, 88093640",
+        "b2202e93, 88093520, 0, 88093184"
     })
-    void theFloorTheSitesAndTheLogicalSlots(String release, long lsn, long inTerm)
+    void theFloorTheSitesAndTheLogicalSlots(String release, long lsn, long listed, long inTerm)
             throws IOException {
         ClusterView view = view(keys(release + "/keys.txt"));
         Floor floor = view.status().floor().orElseThrow();
@@ -105,7 +108,7 @@ class ReleaseKeysTest {
         assertThat(floor.term()).isEqualTo(3);
         assertThat(floor.position().branch().timeline()).isEqualTo(3);
         assertThat(floor.position().end().bytes()).isEqualTo(lsn);
-        assertThat(floor.listed().bytes()).isEqualTo(lsn);
+        assertThat(floor.listed().bytes()).isEqualTo(listed);
         assertThat(floor.end()).isEmpty();
         assertThat(view.status().currentSite()).contains("east");
         assertThat(view.status().logicalSlots().required()).containsExactly("changes");
@@ -116,7 +119,7 @@ class ReleaseKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theProgressOfARestore(String release) throws IOException {
         ClusterView view = view(keys(release + "/keys-restored.txt"));
         MaintenanceRun run = MaintenanceRunCodec.read(view).orElseThrow();
@@ -130,7 +133,7 @@ class ReleaseKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theProgressOfAMajorUpgrade(String release) throws IOException {
         MaintenanceRun run =
                 MaintenanceRunCodec.read(view(keys(release + "/keys-upgraded.txt"))).orElseThrow();
@@ -141,8 +144,19 @@ class ReleaseKeysTest {
     }
 
     @Test
-    void aHostDefectAndAFailedRestoreTest() throws IOException {
-        ClusterView view = view(keys("41ff4aca/keys-failures.txt"));
+    void aCrashHandover() throws IOException {
+        CrashRelease release =
+                view(keys("b2202e93/keys-handover.txt")).status().crashRelease().orElseThrow();
+        assertThat(release.leader()).isEqualTo("pg2");
+        assertThat(release.successor()).isEqualTo("pg1");
+        assertThat(release.end().branch().timeline()).isEqualTo(4);
+        assertThat(release.end().end()).hasToString("0/13000000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"41ff4aca", "b2202e93"})
+    void aHostDefectAndAFailedRestoreTest(String release) throws IOException {
+        ClusterView view = view(keys(release + "/keys-failures.txt"));
         HostDefect defect = view.members().get("pg1").defects().orElseThrow().get(0);
         assertThat(defect.code()).isEqualTo("file_missing");
         assertThat(defect.stopsLogins()).isFalse();
@@ -171,7 +185,12 @@ class ReleaseKeysTest {
                 "41ff4aca/keys.txt",
                 "41ff4aca/keys-restored.txt",
                 "41ff4aca/keys-failures.txt",
-                "41ff4aca/keys-upgraded.txt"
+                "41ff4aca/keys-upgraded.txt",
+                "b2202e93/keys.txt",
+                "b2202e93/keys-restored.txt",
+                "b2202e93/keys-failures.txt",
+                "b2202e93/keys-handover.txt",
+                "b2202e93/keys-upgraded.txt"
             })
     void everyFieldIsRead(String file) throws IOException {
         Map<String, String> keys = keys(file);

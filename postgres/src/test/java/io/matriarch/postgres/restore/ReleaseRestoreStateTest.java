@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The state that a release has saved of a promoted restore that awaits {@code --finish}. */
 @ParameterizedClass
-@ValueSource(strings = {"602306fa", "2509132e", "41ff4aca"})
+@ValueSource(strings = {"602306fa", "2509132e", "41ff4aca", "b2202e93"})
 class ReleaseRestoreStateTest {
     private final Path members;
 

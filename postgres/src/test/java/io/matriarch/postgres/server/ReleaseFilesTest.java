@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,7 +61,16 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(
+            strings = {
+                "72babd6",
+                "8fb68d3f",
+                "defdaa03",
+                "602306fa",
+                "2509132e",
+                "41ff4aca",
+                "b2202e93"
+            })
     void theDynamicConfiguration(String release) throws IOException {
         restore(release + "/pg2");
         assertThat(DynamicCache.read(data()))
@@ -72,7 +80,16 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(
+            strings = {
+                "72babd6",
+                "8fb68d3f",
+                "defdaa03",
+                "602306fa",
+                "2509132e",
+                "41ff4aca",
+                "b2202e93"
+            })
     void theLeaseDeadline(String release) throws IOException {
         restore(release + "/pg2");
         long deadline = moveToThisBoot(LeaseNote.NAME);
@@ -84,14 +101,14 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theFilesOfFailsafeMode(String release) throws IOException {
         restore(release + "/pg2");
         assertThat(failsafe(start("pg2")).named()).isEqualTo(Map.of("pg1", PG1, "pg2", PG2));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theAcknowledgementOfTheLeader(String release) throws IOException {
         restore(release + "/pg1");
         long deadline = moveToThisBoot(FailsafeNotes.AGREEMENT);
@@ -102,7 +119,16 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(
+            strings = {
+                "72babd6",
+                "8fb68d3f",
+                "defdaa03",
+                "602306fa",
+                "2509132e",
+                "41ff4aca",
+                "b2202e93"
+            })
     void theMarkersOfAnInterruptedBaseBackup(String release) throws IOException {
         restore(release + "/unfinished");
         assertThat(start("pg2").memberFiles.unfinished().leftBehind()).isTrue();
@@ -118,7 +144,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theTermAndTheMemberId(String release) throws IOException {
         restore(release + "/pg1");
         List<String> lines = Files.readAllLines(data().resolve("matriarch.term"));
@@ -133,7 +159,12 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"602306fa, 88093184", "2509132e, 88093184", "41ff4aca, 88093640"})
+    @CsvSource({
+        "602306fa, 88093184",
+        "2509132e, 88093184",
+        "41ff4aca, 88093640",
+        "b2202e93, 88093184"
+    })
     void theFloorInTheTerm(String release, long floor) throws IOException {
         restore(release + "/pg1");
         Term term = start("pg1").memberFiles.termFile().inherited().orElseThrow();
@@ -143,7 +174,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theOtherMembers(String release) throws IOException {
         restore(release + "/pg1");
         FormerMembersFile file = new FormerMembersFile(start("pg1").installation);
@@ -152,7 +183,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theWalDirectoryAndItsOwner(String release) throws IOException {
         restore(release + "/pg2");
         Path list = directory.resolve("data.external");
@@ -180,16 +211,17 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theBinariesAfterAMajorUpgrade(String release) throws IOException {
         restore(release + "/upgraded/pg1");
         assertThat(start("pg1").installation.get().tool("postgres"))
                 .isEqualTo("/var/tmp/sample/new/bin/postgres");
     }
 
-    @Test
-    void theFilesOfAnInterruptedRewind() throws IOException {
-        restore("41ff4aca/rewinding");
+    @ParameterizedTest
+    @ValueSource(strings = {"41ff4aca", "b2202e93"})
+    void theFilesOfAnInterruptedRewind(String release) throws IOException {
+        restore(release + "/rewinding");
         assertThat(new HalfRewound(start("pg1").installation).present()).isTrue();
         new SetAsideFiles(start("pg1").installation.get()).restore();
         assertThat(data().resolve("certs/root.crt")).hasContent("a file of root");

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The state that each release has saved of a major upgrade that awaits {@code --finish}. */
 class ReleaseUpgradeStateTest {
     @ParameterizedTest
-    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca"})
+    @ValueSource(strings = {"defdaa03", "602306fa", "2509132e", "41ff4aca", "b2202e93"})
     void theWholeStateIsRead(String release) throws IOException {
         Path member = Path.of("../dev/release-samples", release, "upgraded/pg1");
         UpgradeDirectory directory =

@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
     "defdaa03, ON, 3",
     "602306fa, ON, 4",
     "2509132e, ON, 5",
-    "41ff4aca, ON, 6"
+    "41ff4aca, ON, 6",
+    "b2202e93, ON, 7"
 })
 class ReleaseConfigTest {
     private static final Map<String, String> ENVIRONMENT =
