@@ -10,6 +10,7 @@ import io.matriarch.postgres.monitor.HealthProbes;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.monitor.ServerProbe;
 import io.matriarch.postgres.os.Lanes;
+import io.matriarch.postgres.replication.RecoveryPointProbe;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -37,7 +39,8 @@ record LocalObservation(
         Observations observations,
         HealthProbes probes,
         ServerConfiguration configuration,
-        SlotCopies slotCopies)
+        SlotCopies slotCopies,
+        RecoveryPointProbe recoveryPoint)
         implements ObservationPort {
     private static final Logger log = LoggerFactory.getLogger(LocalObservation.class);
 
@@ -105,5 +108,12 @@ record LocalObservation(
     @Override
     public Set<String> slotsAwaitingRestart() {
         return slotCopies.waiting();
+    }
+
+    @Override
+    public Set<String> restartReasons() {
+        Set<String> reasons = new TreeSet<>(ObservationPort.super.restartReasons());
+        recoveryPoint.restartReason().ifPresent(reasons::add);
+        return reasons;
     }
 }

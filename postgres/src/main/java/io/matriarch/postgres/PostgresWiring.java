@@ -45,6 +45,7 @@ import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.replication.OfferedWal;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.Reconnector;
+import io.matriarch.postgres.replication.RecoveryPointProbe;
 import io.matriarch.postgres.replication.ReplayBlockers;
 import io.matriarch.postgres.replication.RestoreCommandWatch;
 import io.matriarch.postgres.replication.SiteCatchUp;
@@ -336,6 +337,8 @@ final class PostgresWiring {
                         reloader,
                         memberFiles.walFetch(),
                         callbacks);
+        RecoveryPointProbe recoveryPoint =
+                new RecoveryPointProbe(installation, tracker, starter.consistency(), io);
         RoutineDuties duties =
                 new RoutineDuties(
                         tracker,
@@ -347,7 +350,7 @@ final class PostgresWiring {
                         files.reserve(),
                         memberFiles.unfinished().external(),
                         reconnector,
-                        new StandbyRepair(installation, blockers),
+                        new StandbyRepair(installation, blockers, recoveryPoint),
                         slots);
         Applier applier = new Applier(duties.list(), lanes.applying(), actionRuns);
 
@@ -488,7 +491,8 @@ final class PostgresWiring {
                                 observations,
                                 probes,
                                 configuration,
-                                slotCopies),
+                                slotCopies,
+                                recoveryPoint),
                         actionPort,
                         fencingPort,
                         new LocalStateFiles(

@@ -46,6 +46,14 @@ public interface ObservationPort {
         return Set.of();
     }
 
+    /** Why a running standby should restart when that is safe. Each text follows "in order to". */
+    default Set<String> restartReasons() {
+        Set<String> slots = slotsAwaitingRestart();
+        return slots.isEmpty()
+                ? Set.of()
+                : Set.of("load copied logical replication slots: " + String.join(", ", slots));
+    }
+
     /** Is called when a new observation is due, for example because the postmaster has exited. */
     @FunctionalInterface
     interface EventListener {

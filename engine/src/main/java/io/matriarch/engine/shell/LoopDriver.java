@@ -182,7 +182,7 @@ final class LoopDriver implements Loop {
         lease.beforeCycle();
         Situation s = situation().orElseThrow();
         postgres.files().expectWal(ElectionReports.confirmedWal(s));
-        send(new Event.Cycle(s, postgres.observation().slotsAwaitingRestart()));
+        send(new Event.Cycle(s, postgres.observation().restartReasons()));
         adoptMemberId();
         if (urgent && inputs.locals.settled() && isUrgent()) {
             // The safety rules have acted on the lost lease.

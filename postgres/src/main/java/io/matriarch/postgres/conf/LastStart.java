@@ -20,7 +20,7 @@ import java.util.TreeMap;
 public record LastStart(Map<String, String> options, Optional<Path> directory) {
     private static final String DIRECTORY = "-D";
 
-    static LastStart of(Path data) throws IOException {
+    public static LastStart of(Path data) throws IOException {
         return parse(ServerFiles.read(data.resolve("postmaster.opts")).orElse(""));
     }
 

@@ -10,6 +10,7 @@ import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.SocketLocks;
 import io.matriarch.postgres.conf.StandbyMinimums;
+import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
@@ -55,6 +56,7 @@ public final class Starter {
     private final FailedStart failedStart;
     private final SlotCopies slots;
     private final StartOutput output;
+    private final StandbyConsistency consistency;
 
     /** The last postmaster exited during its start, and only its output can say why. */
     private volatile boolean recordsOutput;
@@ -81,6 +83,13 @@ public final class Starter {
         this.guardian = guardian;
         this.promoteRequest = new PromoteRequest(installation, tracker);
         this.failedStart = new FailedStart(installation);
+        this.consistency =
+                new StandbyConsistency(
+                        installation, tracker, new StoppedSettings(installation, files));
+    }
+
+    public StandbyConsistency consistency() {
+        return consistency;
     }
 
     /**
@@ -244,6 +253,9 @@ public final class Starter {
         words.add(installation.get().config().dataDir());
         words.add("--config-file=" + files.main());
         words.addAll(PostgresParameters.commandLine(values));
+        if (standby) {
+            words.addAll(consistency.prepareStart());
+        }
         return recordsOutput ? output.recording(words) : words;
     }
 
@@ -264,6 +276,7 @@ public final class Starter {
                 lifecycle.report(ServerLifecycle.Event.STARTED);
                 recordsOutput = false;
                 output.discard();
+                endCrashRecovery();
                 files.paths().saveBackups();
                 return new ActionResult.Succeeded();
             }
@@ -273,6 +286,17 @@ public final class Starter {
             if (!cancellation.tick()) {
                 return cancelled();
             }
+        }
+    }
+
+    private void endCrashRecovery() {
+        try {
+            consistency.afterCrashRecovery();
+        } catch (IOException e) {
+            log.warn(
+                    "could not remove the temporary settings of crash recovery from"
+                            + " postgresql.auto.conf: {}; retrying",
+                    ErrorText.of(e));
         }
     }
 

@@ -11,6 +11,8 @@ record RecoveryProcesses(PostmasterTracker tracker) {
     private static final Pattern RECEIVER =
             Pattern.compile(
                     "^postgres: ([^(\\[]+: )?walreceiver( +(streaming|restarting|idle|waiting).*| *)$");
+    private static final Pattern WRITER =
+            Pattern.compile("^postgres: ([^(\\[]+: )?background writer *$");
     private static final Pattern BLOCKED_STARTUP = Pattern.compile(": startup .*waiting *$");
     private static final String CLIENT = "(\\(\\d+\\)|\\[local]) ";
     private static final Pattern BLOCKED_CLIENT = Pattern.compile(CLIENT + ".* waiting *$");
@@ -24,6 +26,10 @@ record RecoveryProcesses(PostmasterTracker tracker) {
 
     List<Long> receiver() {
         return titled(RECEIVER);
+    }
+
+    List<Long> backgroundWriter() {
+        return titled(WRITER);
     }
 
     /** The shell commands that the startup process waits for. */

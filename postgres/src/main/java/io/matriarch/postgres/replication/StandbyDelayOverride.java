@@ -1,18 +1,13 @@
 package io.matriarch.postgres.replication;
 
+import io.matriarch.postgres.server.AutoConfLines;
 import io.matriarch.postgres.server.Installation;
-import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Temporary settings that make PostgreSQL resolve recovery conflicts without waiting. They are at
- * the end of postgresql.auto.conf, because ALTER SYSTEM would override them anywhere else.
- */
+/** Temporary settings that make PostgreSQL resolve recovery conflicts without waiting. */
 final class StandbyDelayOverride {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyDelayOverride.class);
     static final String LINES =
@@ -27,7 +22,7 @@ final class StandbyDelayOverride {
 
     static void add(Installation installation) {
         try {
-            edit(installation, text -> text + LINES);
+            new AutoConfLines(LINES).add(installation);
         } catch (IOException e) {
             LOG.warn(
                     "could not set max_standby_streaming_delay to 0: {}; readers can slow the promotion down",
@@ -38,20 +33,12 @@ final class StandbyDelayOverride {
     /** Returns whether the file has changed. */
     static boolean remove(Installation installation) {
         try {
-            return edit(installation, text -> text.replace(LINES, ""));
+            return new AutoConfLines(LINES).remove(installation);
         } catch (IOException e) {
             LOG.warn(
                     "could not remove the temporary settings of a promotion from postgresql.auto.conf: {}",
                     ErrorText.of(e));
             return false;
         }
-    }
-
-    private static boolean edit(Installation installation, UnaryOperator<String> change)
-            throws IOException {
-        Path file = installation.dataPath().resolve("postgresql.auto.conf");
-        String before = ServerFiles.read(file).orElse("");
-        String after = change.apply(before);
-        return !after.equals(before) && installation.files().update(file, after);
     }
 }

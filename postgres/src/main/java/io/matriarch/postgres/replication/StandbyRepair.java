@@ -30,9 +30,14 @@ public final class StandbyRepair {
 
     private final Supplier<Installation> installation;
     private final ReplayBlockers blockers;
+    private final RecoveryPointProbe recoveryPoint;
     private StalledStandby decision = StalledStandby.INITIAL;
 
-    public StandbyRepair(Supplier<Installation> installation, ReplayBlockers blockers) {
+    public StandbyRepair(
+            Supplier<Installation> installation,
+            ReplayBlockers blockers,
+            RecoveryPointProbe recoveryPoint) {
+        this.recoveryPoint = recoveryPoint;
         this.installation = installation;
         this.blockers = blockers;
     }
@@ -48,6 +53,7 @@ public final class StandbyRepair {
             Optional<String> wrongUpstream,
             PostgresStatus status)
             throws SQLException {
+        recoveryPoint.run(status);
         Map<String, String> needed =
                 status.replayPaused() && !settings.pause() ? neededParameters() : Map.of();
         Set<String> connections =

@@ -8,7 +8,6 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
 import io.matriarch.postgres.rewind.LocalPositions.Position;
-import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
@@ -22,7 +21,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,9 +28,6 @@ import org.slf4j.LoggerFactory;
 /** Finds out whether the local WAL left the leader's timeline. */
 public final class Divergence {
     private static final Logger log = LoggerFactory.getLogger(Divergence.class);
-
-    private static final Set<ControlFile.State> CLEAN =
-            Set.of(ControlFile.State.SHUT_DOWN, ControlFile.State.SHUT_DOWN_IN_RECOVERY);
 
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
@@ -149,7 +144,8 @@ public final class Divergence {
     }
 
     /**
-     * Whether the stopped server has diverged in a way that pg_rewind would miss or refuse.
+     * Whether the stopped server has diverged in a way that pg_rewind could miss, in whole or in
+     * part.
      *
      * @see PrivateTimeline
      */
@@ -161,14 +157,8 @@ public final class Divergence {
                     || hasWalPastFork(local, there)
                     || waitsForTornRecord(local, there);
         }
-        // Before version 16, pg_rewind takes the timeline from the last checkpoint.
-        boolean visible =
-                local.timeline() != there.timeline()
-                        && ControlFile.head(installation.get())
-                                .filter(head -> CLEAN.contains(head.state()))
-                                .filter(head -> head.timeline() == local.timeline())
-                                .isPresent();
-        return !visible;
+        // Only after the clean shutdown of a primary does pg_control show the end of the WAL.
+        return local.recovery() || local.timeline() == there.timeline();
     }
 
     private void logDivergence(Position local, LeaderProbe.Timelines there, String leader)

@@ -7,9 +7,12 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MinRecoveryPoint;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.postgres.wal.WalDirectory;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -28,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * divergence.
  *
  * <p>pg_rewind relies on pg_control. It does nothing if both timelines have the same number, and it
- * ignores WAL that a standby has received but not replayed. An archive recovery in single-user mode
- * replays that WAL and ends with a shutdown checkpoint on a new timeline. It accepts no connections
- * and archives nothing.
+ * ignores the WAL after a standby's {@link MinRecoveryPoint}, although pages may have changed
+ * there. An archive recovery in single-user mode replays that WAL and ends with a shutdown
+ * checkpoint on a new timeline. It accepts no connections and archives nothing.
  *
  * <p>The result looks like a cleanly stopped primary and must never be started. The {@link
  * HalfRewound} file is therefore written first. It has a text of its own until pg_rewind starts,
@@ -84,6 +87,8 @@ final class PrivateTimeline {
                 && !installation.get().directory().recoveryConfigured()) {
             return Optional.empty();
         }
+        Map<String, String> options = options();
+        replayAllWal(options);
         reserveNumbersUpTo(leaderTimeline);
         installation.get().directory().removeRecoverySignals();
         installation
@@ -97,7 +102,7 @@ final class PrivateTimeline {
                         .get()
                         .commands()
                         .run(
-                                CrashRecoverer.singleUser(installation.get(), options()),
+                                CrashRecoverer.singleUser(installation.get(), options),
                                 environment,
                                 LIMIT,
                                 cancellation);
@@ -107,6 +112,24 @@ final class PrivateTimeline {
         }
         log.info("replayed the local WAL in single-user mode to prepare for pg_rewind");
         return Optional.empty();
+    }
+
+    /** Recovery may already have reached a later timeline than pg_control shows. */
+    private void replayAllWal(Map<String, String> options) throws IOException {
+        Optional<MinRecoveryPoint> point = MinRecoveryPoint.read(installation.get());
+        if (point.isEmpty()) {
+            return;
+        }
+        WalDirectory.Position end = point.get().endOfWal();
+        if (end.timeline() > point.get().known().timeline()) {
+            options.put("recovery_target_timeline", Integer.toString(end.timeline()));
+        }
+        try {
+            point.get().raiseTo(end);
+        } catch (IOException e) {
+            // Only the check for references to missing pages depends on it here.
+            log.info("could not raise the minimum recovery point: {}", ErrorText.of(e));
+        }
     }
 
     private boolean isShutDownAbove(int timeline) {
@@ -137,7 +160,7 @@ final class PrivateTimeline {
     private Map<String, String> options() throws IOException {
         Map<String, String> options = CrashRecoverer.options(installation.get());
         options.put("config_file", files.main().toAbsolutePath().toString());
-        // Only the local WAL of the timeline in pg_control is replayed, without a delay.
+        // Only the local WAL is replayed, without a delay.
         options.put("restore_command", "false");
         options.put("recovery_target_timeline", "current");
         options.put("recovery_min_apply_delay", "0");

@@ -18,7 +18,6 @@ import java.util.Optional;
 public record UncleanPrimary(ControlFile.State state, Lsn checkpoint, Lsn redo, int timeline) {
     // Offsets in ControlFileData, which are the same in versions 12 to 18
     private static final int REDO = 40;
-    private static final int MIN_RECOVERY_TIMELINE = 144;
     private static final int BACKUP_START = 152;
     private static final int LENGTH = 160;
 
@@ -43,7 +42,7 @@ public record UncleanPrimary(ControlFile.State state, Lsn checkpoint, Lsn redo, 
                         head.state(),
                         head.checkpoint(),
                         new Lsn(bytes.getLong(REDO)),
-                        Math.max(head.timeline(), bytes.getInt(MIN_RECOVERY_TIMELINE))));
+                        Math.max(head.timeline(), bytes.getInt(MinRecoveryPoint.TIMELINE))));
     }
 
     /** The WAL from the checkpoint on. */

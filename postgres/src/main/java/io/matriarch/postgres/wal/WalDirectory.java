@@ -59,7 +59,19 @@ public final class WalDirectory {
         public Lsn begin() {
             return history.isEmpty() ? Lsn.ZERO : history.get(history.size() - 1).switchedAt();
         }
+
+        /** Whether this timeline descends from the position's, at or after that position. */
+        public boolean includes(Position position) {
+            return history.stream()
+                    .anyMatch(
+                            line ->
+                                    line.timeline() == position.timeline()
+                                            && !position.lsn().after(line.switchedAt()));
+        }
     }
+
+    /** A record boundary on a timeline. */
+    public record Position(int timeline, Lsn lsn) {}
 
     /** Lists the directory, and takes the sizes from the header of a segment. */
     public static WalDirectory read(Path dataDirectory) throws IOException {
@@ -271,6 +283,24 @@ public final class WalDirectory {
             }
         }
         return Optional.of(furthest).filter(position::after);
+    }
+
+    /** Where recovery from this position ends: it follows the newest timeline that has WAL here. */
+    public Position end(Position from) throws IOException {
+        for (Timeline later : descendants(from.timeline())) {
+            Lsn end = later.includes(from) ? end(later, from.lsn()) : Lsn.ZERO;
+            if (end.after(later.begin())) {
+                return new Position(later.number(), end);
+            }
+        }
+        return new Position(
+                from.timeline(), end(timeline(dataDirectory, from.timeline()), from.lsn()));
+    }
+
+    private Lsn end(Timeline timeline, Lsn from) throws IOException {
+        try (WalReader reader = reader(timeline)) {
+            return reader.scan(from, Long.MAX_VALUE).orElseThrow().valid();
+        }
     }
 
     /** A reader of the segments in this directory. */

@@ -23,7 +23,7 @@ public final class HaLoop {
     /** The memory and an event go in; the next memory and the effects come out. */
     public static Step step(Memory memory, Event event) {
         if (event instanceof Event.Cycle e) {
-            return cycle(e.situation().withMemory(memory), e.slotsAwaitingRestart());
+            return cycle(e.situation().withMemory(memory), e.restartReasons());
         } else if (event instanceof Event.LeaseDeadline e) {
             return Safety.atDeadline(e.situation().withMemory(memory), e.observed());
         } else if (event instanceof Event.LeaseAcquired e) {
@@ -50,12 +50,9 @@ public final class HaLoop {
         return Step.of(remember(memory, event));
     }
 
-    private static Step cycle(Situation s, Set<String> slotsAwaitingRestart) {
+    private static Step cycle(Situation s, Set<String> restartReasons) {
         return Step.of(Requests.admitScheduledRestart(s.withMemory(Requests.recordStartTime(s))))
-                .then(
-                        memory ->
-                                Requests.admitSlotRestart(
-                                        s.withMemory(memory), slotsAwaitingRestart))
+                .then(memory -> Requests.admitOwnRestart(s.withMemory(memory), restartReasons))
                 .then(memory -> PlannedStop.resumePoolers(s.withMemory(memory)))
                 .then(memory -> decide(s.withMemory(memory)))
                 .then(WalOffers::refuseUnlessStarted);

@@ -23,7 +23,7 @@ final class Requests {
 
     // The IDs of clients are positive. No client waits for the response to these requests.
     private static final long SCHEDULED_RESTART = 0;
-    private static final long SLOT_RESTART = -1;
+    private static final long OWN_RESTART = -1;
 
     private static final String SHUTTING_DOWN = "the daemon is shutting down";
 
@@ -163,24 +163,22 @@ final class Requests {
                 .withRequests(it -> it.withScheduled(Optional.empty()));
     }
 
-    /** Requests the restart that loads copied logical slots, or withdraws it if it is unsafe. */
-    static Step admitSlotRestart(Situation s, Set<String> slots) {
+    /** Requests a restart that the standby itself needs, or withdraws it if it is unsafe. */
+    static Step admitOwnRestart(Situation s, Set<String> reasons) {
         RequestMemory requests = s.memory().requests();
-        if (requests.pending().filter(it -> it.id() == SLOT_RESTART && !it.started()).isPresent()
-                && !SlotRestart.isSafe(s)) {
+        if (requests.pending().filter(it -> it.id() == OWN_RESTART && !it.started()).isPresent()
+                && !OwnRestart.isSafe(s)) {
             return Step.of(
                     s.memory().withRequests(RequestMemory::withoutPending),
                     new Effect.Log(
-                            "postponing the restart for logical replication slots because it is not safe to restart this standby now"));
+                            "postponing the restart because it is not safe to restart this standby now"));
         }
-        if (slots.isEmpty() || !requests.isFree() || !SlotRestart.isSafe(s)) {
+        if (reasons.isEmpty() || !requests.isFree() || !OwnRestart.isSafe(s)) {
             return Step.of(s.memory());
         }
         return Step.of(
-                accept(s.memory(), SLOT_RESTART, new Order.Restart(Optional.empty())),
-                new Effect.Log(
-                        "restarting PostgreSQL to load copied logical replication slots: "
-                                + String.join(", ", slots)));
+                accept(s.memory(), OWN_RESTART, new Order.Restart(Optional.empty())),
+                new Effect.Log("restarting PostgreSQL to " + String.join(", and to ", reasons)));
     }
 
     /** In failsafe mode, an acknowledgement binds this member before the leader receives it. */

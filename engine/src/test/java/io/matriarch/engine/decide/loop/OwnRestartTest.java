@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A standby is restarted for its slots only while no other member needs it. */
-class SlotRestartTest {
+class OwnRestartTest {
     private static boolean mayBegin(Situations situations) {
-        return SlotRestart.isSafe(situations.now());
+        return OwnRestart.isSafe(situations.now());
     }
 
     private static Situations follower() {

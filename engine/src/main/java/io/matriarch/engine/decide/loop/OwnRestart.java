@@ -7,8 +7,8 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import java.util.Set;
 
-/** When a standby may restart by itself to load the logical slots that it has copied. */
-final class SlotRestart {
+/** When a standby may restart by itself, for example to load copied logical slots. */
+final class OwnRestart {
 
     private static final Set<String> RESTARTING =
             Set.of(
@@ -16,7 +16,7 @@ final class SlotRestart {
                     MemberState.STARTING.text(),
                     MemberState.STOPPING.text());
 
-    private SlotRestart() {}
+    private OwnRestart() {}
 
     /** The standby streams, no switchover needs it, and no other member is restarting. */
     static boolean isSafe(Situation s) {
