@@ -191,7 +191,10 @@ class CutoverTest {
         assertThat(lab.restore("--to-time", deleted).fail()).contains("add --timeline");
 
         restoreWith(old, node, "--to-end");
-        lab.restore("--promote").succeed();
+        // That release has not recorded whether the primary had archived its WAL.
+        lab.members.awaitCommit();
+        assertThat(lab.restore("--promote").fail()).contains("lacks commits");
+        lab.restore("--promote", "--accept-data-loss").succeed();
         lab.restore("--finish").succeed();
         assertThat(node.value("select count(*) from orders")).isEqualTo("1000");
         lab.verifyClean();

@@ -92,6 +92,12 @@ final class RestoreCommand extends CtlCommand {
     private boolean promote;
 
     @Option(
+            names = "--accept-data-loss",
+            description =
+                    "Let a restore to the end go on although a member or the archive has commits that it lacks. --force does not imply this.")
+    private boolean acceptDataLoss;
+
+    @Option(
             names = "--rollback",
             description = "Return to the data from before --promote. Commits since then are lost.")
     private boolean rollback;
@@ -129,6 +135,9 @@ final class RestoreCommand extends CtlCommand {
             throw new CtlError(
                     "--if-due needs --test, and cannot be combined with --check, --backup, --timeline or --member");
         }
+        if (acceptDataLoss && !end && !promote) {
+            throw new CtlError("--accept-data-loss needs --to-end or --promote");
+        }
         Optional<RestoreTarget> target = target();
         RestoreOptions options =
                 new RestoreOptions(
@@ -136,7 +145,8 @@ final class RestoreCommand extends CtlCommand {
                         target,
                         time != null && TargetTime.isRelative(time),
                         Optional.ofNullable(member),
-                        skipped);
+                        skipped,
+                        acceptDataLoss);
         try (CtlSession session = open(cluster.name())) {
             MaintenanceRunner runner = new MaintenanceRunner(surroundings(), session);
             Restore restore = new Restore(session, options);

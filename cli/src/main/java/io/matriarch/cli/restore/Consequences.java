@@ -50,8 +50,16 @@ record Consequences(
         plan.note(
                 order.cutover().hasSwitched()
                         ? "All commits since the last cutover WILL BE LOST" + commits() + "."
-                        : "All commits after %s WILL BE LOST. %s keeps its present data for --rollback."
-                                .formatted(order.target().describe(), order.host()));
+                        : (order.restoresToEnd()
+                                        ? ""
+                                        : "All commits after "
+                                                + order.target().describe()
+                                                + " WILL BE LOST. ")
+                                + order.host()
+                                + " keeps its present data for --rollback.");
+        if (order.restoresToEnd()) {
+            addLossesAtEnd(plan);
+        }
         if (order.goal() == RestoreOrder.Goal.PROMOTE && order.cutover().hasSwitched()) {
             plan.note(
                     "All commits of the previous data after %s WILL BE LOST again. The restored data keeps the commits from its own time in service."
@@ -65,6 +73,26 @@ record Consequences(
         }
         plan.note(
                 "Logical replication consumers and standby clusters will be ahead of this cluster. Stop them now, and set them up again afterwards.");
+    }
+
+    /** The daemons allow no other loss than those that are named here. */
+    private void addLossesAtEnd(Plan plan) {
+        if (order.cutover().hadPrimary()) {
+            plan.note(
+                    "The commits that the primary accepts after the WAL replay has begun WILL BE LOST. To lose none, stop your applications before you restore.");
+        }
+        order.target()
+                .timeline()
+                .ifPresent(
+                        number ->
+                                plan.note(
+                                        "The commits that timeline "
+                                                + number
+                                                + " does not contain WILL BE LOST."));
+        plan.note(
+                order.acceptsDataLoss()
+                        ? "With --accept-data-loss, every commit that the restored data lacks WILL BE LOST, even if a member has it."
+                        : "The restore stops before the cutover if a member or the archive has a commit whose loss this plan does not name.");
     }
 
     private String commits() {

@@ -81,7 +81,8 @@ public record Restore(CtlSession session, RestoreOptions options, String id) imp
                             + "; give an absolute time");
         }
         try {
-            RestoreOrder order = order(planner, plan);
+            RestoreOrder planned = order(planner, plan);
+            RestoreOrder order = options.acceptsDataLoss() ? planned.acceptingDataLoss() : planned;
             if (order.goal().isCutover() && picture.isStandbyCluster()) {
                 return plan.obstacle(
                         "a standby cluster cannot be promoted from a backup; restore its primary cluster");

@@ -9,13 +9,15 @@ import java.util.Optional;
  *
  * @param relative the target was given relative to now, so it moves if the command is repeated
  * @param member the operator's choice of the restoring member
+ * @param acceptsDataLoss a restore to the end goes on although it lacks commits
  */
 public record RestoreOptions(
         Action action,
         Optional<RestoreTarget> target,
         boolean relative,
         Optional<String> member,
-        List<String> skipped) {
+        List<String> skipped,
+        boolean acceptsDataLoss) {
     /** What the operator asks for. */
     public enum Action {
         RECOVER,

@@ -41,7 +41,8 @@ public record RestoreTestRunner(Surroundings surroundings, CtlSession session) {
                 Optional.of(RestoreTarget.of(RestoreTarget.Kind.END, "")),
                 false,
                 Optional.empty(),
-                List.of());
+                List.of(),
+                false);
     }
 
     public Verdict run(RestoreOptions options) throws InterruptedException {

@@ -1,12 +1,14 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.api.StepDocuments.Archived;
+import io.matriarch.engine.api.StepDocuments.Comparison;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.port.MemberControl;
+import io.matriarch.engine.restore.RestoredEnd;
 import io.matriarch.postgres.restore.RestoreCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.function.Supplier;
 /** What only a restore needs from the DCS and the other members. */
 final class RestoreConnections extends ClusterConnections implements RestoreCluster {
     private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(90);
+    private static final Duration COMPARE_LIMIT = Duration.ofSeconds(25);
 
     private final Supplier<Optional<PoolersConfig>> poolers;
 
@@ -38,6 +41,12 @@ final class RestoreConnections extends ClusterConnections implements RestoreClus
     @Override
     public Archived archiveWal(String leader) throws IOException {
         return request(leader, Map.of("step", "archive"), Archived.class, ARCHIVE_LIMIT);
+    }
+
+    @Override
+    public Optional<String> compare(String member, RestoredEnd restored) throws IOException {
+        Map<String, Object> body = Map.of("step", "compare", "restored", restored.toJson());
+        return request(member, body, Comparison.class, COMPARE_LIMIT).missing();
     }
 
     @Override

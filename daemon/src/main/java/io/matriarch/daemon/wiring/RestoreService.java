@@ -9,6 +9,7 @@ import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.restore.RestoreProcedure;
 import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.engine.restore.RestoredEnd;
 import io.matriarch.postgres.LocalProcedures;
 import io.matriarch.postgres.restore.BackupMonitor;
 import io.matriarch.postgres.restore.MemberRestore;
@@ -85,6 +86,9 @@ final class RestoreService extends ProcedureService {
             }
             case "effects" -> new StepDocuments.Effects(restore.effects());
             case "archive" -> restore.archiveWal();
+            case "compare" ->
+                    new StepDocuments.Comparison(
+                            restore.compare(RestoredEnd.of(request.child("restored"))));
             case "commits" ->
                     new StepDocuments.Commits(restore.commitsSince(request.integer("timeline")));
             default ->

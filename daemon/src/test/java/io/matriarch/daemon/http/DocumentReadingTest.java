@@ -72,7 +72,8 @@ class DocumentReadingTest {
                 sample(
                         StepDocuments.Archived.class,
                         "{'position': '0/1', 'timeline': 2}",
-                        "position"),
+                        "position timeline"),
+                sample(StepDocuments.Comparison.class, "{'missing': 'm'}", ""),
                 sample(StepDocuments.Commits.class, "{'summary': 's'}", "summary"),
                 sample(StepDocuments.PackagePart.class, "{'data': ''}", "data"),
                 sample(StepDocuments.Ignored.class, "{}", ""));

@@ -16,12 +16,11 @@ public final class StepDocuments {
     /** The step {@code effects}: what a cutover would do to the restored data. */
     public record Effects(List<String> notes) {}
 
-    /**
-     * The step {@code archive}: the LSN up to which WAL is archived.
-     *
-     * @param timeline empty in the response of an earlier release
-     */
-    public record Archived(@Required String position, Optional<Long> timeline) {}
+    /** The step {@code archive}: the LSN up to which WAL is archived. */
+    public record Archived(@Required String position, @Required long timeline) {}
+
+    /** The step {@code compare}: the member's commits that the restored data lacks, if any. */
+    public record Comparison(Optional<String> missing) {}
 
     /** The step {@code commits}: the commits since a timeline began. */
     public record Commits(@Required String summary) {}

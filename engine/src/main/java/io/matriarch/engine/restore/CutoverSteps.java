@@ -51,7 +51,12 @@ final class CutoverSteps {
             return Optional.empty();
         }
         if (stopped) {
-            return Optional.of(f.record(f.cutover().committed()));
+            boolean mustCompare =
+                    f.order().restoresToEnd()
+                            && !f.order().acceptsDataLoss()
+                            && !f.hasDone(f.me(), RestoreStep.COMPARE);
+            return Optional.of(
+                    mustCompare ? f.run(RestoreStep.COMPARE) : f.record(f.cutover().committed()));
         }
         return Optional.of(
                 f.order().needsAllCommits()

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param attempt changes with the goal or the target; the members then do all steps again
  * @param serial counts the orders of this restore
  * @param cause why the daemons have cancelled the cutover
+ * @param acceptsDataLoss this attempt goes on although the restored data lacks commits
  */
 public record RestoreOrder(
         String id,
@@ -28,7 +29,8 @@ public record RestoreOrder(
         int attempt,
         int serial,
         Cutover cutover,
-        Optional<String> cause) {
+        Optional<String> cause,
+        boolean acceptsDataLoss) {
     static final String KEY = "order";
 
     /** The state in which the run ends. */
@@ -86,6 +88,11 @@ public record RestoreOrder(
         return goal == Goal.RECOVER || goal == Goal.PROMOTE && !cutover.hasSwitched();
     }
 
+    /** Whether the restored data is meant to have every commit, and has not been in service. */
+    public boolean restoresToEnd() {
+        return target.kind() == RestoreTarget.Kind.END && recovers();
+    }
+
     /** Whether the cutover must stop unless the host has every commit of the primary. */
     public boolean needsAllCommits() {
         return goal == Goal.PROMOTE && cutover.hadPrimary() && cutover.serving().isPresent();
@@ -105,12 +112,38 @@ public record RestoreOrder(
 
     RestoreOrder with(Cutover next) {
         return new RestoreOrder(
-                id, host, target, goal, origin, members, attempt, serial, next, cause);
+                id,
+                host,
+                target,
+                goal,
+                origin,
+                members,
+                attempt,
+                serial,
+                next,
+                cause,
+                acceptsDataLoss);
     }
 
     RestoreOrder with(RestoreTarget next, Origin command) {
         return new RestoreOrder(
-                id, host, next, goal, command, members, attempt, serial, cutover, cause);
+                id,
+                host,
+                next,
+                goal,
+                command,
+                members,
+                attempt,
+                serial,
+                cutover,
+                cause,
+                acceptsDataLoss);
+    }
+
+    /** The operator has given {@code --accept-data-loss}. */
+    public RestoreOrder acceptingDataLoss() {
+        return new RestoreOrder(
+                id, host, target, goal, origin, members, attempt, serial, cutover, cause, true);
     }
 
     /** The same attempt with these members. */
@@ -118,7 +151,17 @@ public record RestoreOrder(
         List<String> sorted =
                 names.stream().sorted(Comparator.comparing(name -> !name.equals(host))).toList();
         return new RestoreOrder(
-                id, host, target, goal, origin, sorted, attempt, serial + 1, cutover, cause);
+                id,
+                host,
+                target,
+                goal,
+                origin,
+                sorted,
+                attempt,
+                serial + 1,
+                cutover,
+                cause,
+                acceptsDataLoss);
     }
 
     RestoreOrder nextAttempt(Goal next, Optional<String> why) {
@@ -132,7 +175,8 @@ public record RestoreOrder(
                 attempt + 1,
                 serial + 1,
                 cutover.in(next == Goal.CANCEL ? Cutover.Stage.PAUSED : Cutover.Stage.PLANNED),
-                why);
+                why,
+                false);
     }
 
     /** The write that replaces the run with a new one for this order. */
@@ -169,6 +213,9 @@ public record RestoreOrder(
         json.put("serial", serial);
         json.put("cutover", cutover.toJson());
         cause.ifPresent(text -> json.put("cause", text));
+        if (acceptsDataLoss) {
+            json.put("accepts_data_loss", true);
+        }
         return json;
     }
 
@@ -189,6 +236,7 @@ public record RestoreOrder(
                 json.integer("attempt"),
                 json.integer("serial"),
                 Cutover.of(json.child("cutover")),
-                json.text("cause"));
+                json.text("cause"),
+                json.truthy("accepts_data_loss"));
     }
 }

@@ -130,7 +130,8 @@ public record RestorePlanner(
                                         0,
                                         0,
                                         Cutover.NONE,
-                                        Optional.empty()));
+                                        Optional.empty(),
+                                        false));
         if (isRunning(goal) && order.target().equals(target) && !order.isTest()) {
             return withMembers(order);
         }

@@ -14,6 +14,8 @@ public enum RestoreStep {
     HOLD,
     /** Stops a primary, or the restoring standby once it has all of the primary's WAL. */
     STOP,
+    /** Shows that no member has a commit that a restore to the end would lose. */
+    COMPARE,
     /** Moves the incoming data to a new timeline, and makes it the data directory. */
     SWITCH,
     START,

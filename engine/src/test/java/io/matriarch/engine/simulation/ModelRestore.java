@@ -69,6 +69,7 @@ final class ModelRestore extends ModelSteps {
                                                         state.timeline(), server.newestHistory())));
             }
             case STOP -> stop(order, task.checkpoint());
+            case COMPARE -> order.members().forEach(name -> then(() -> compareWith(name)));
             case SWITCH -> switchTo(order.incoming(), task.highestTimeline());
             case START -> {
                 disk.isStarted = true;
@@ -100,6 +101,13 @@ final class ModelRestore extends ModelSteps {
             then(() -> require(server.control().equals("shut down"), "no clean shutdown"));
             update(state -> state.stoppedAt(new Lsn(server.checkpoint())));
         }
+    }
+
+    /** The model has no earlier check, as if each member had got its commits just now. */
+    private void compareWith(String name) {
+        require(name.equals(node.name()) || simulation.reaches(node, name), "no response");
+        WalEnd wal = WalEnd.of(simulation.cluster.find(name).orElseThrow().server());
+        require(simulation.atTarget.wal().contains(wal), name + " has later commits");
     }
 
     private void switchTo(DataSet incoming, int highest) {

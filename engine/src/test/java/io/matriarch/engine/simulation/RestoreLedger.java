@@ -34,6 +34,14 @@ final class RestoreLedger extends ProcedureLedger {
                     "B1",
                     node.name() + " was elected with the " + data + " data, which was given up");
         }
+        if (byCutover
+                && data == DataSet.RESTORED
+                && !simulation.promotionMayLose
+                && acknowledged.entrySet().stream()
+                        .anyMatch(it -> wal.extentOn(it.getKey()) < it.getValue())) {
+            simulation.world.violated(
+                    "B1", node.name() + " lacks commits after a restore to the end");
+        }
         // A rollback gives up the commits on the restored data.
         boolean mayLose =
                 byCutover

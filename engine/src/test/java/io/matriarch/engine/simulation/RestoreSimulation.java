@@ -44,12 +44,21 @@ final class RestoreSimulation extends ProcedureSimulation {
     /** The plan has warned that the previous data may be incomplete. */
     boolean rollbackMayLose;
 
+    /** The operator has named a target, or has accepted the loss of commits. */
+    boolean promotionMayLose;
+
+    /** In a restore to the end, the archive has stopped at {@link #atTarget}. */
+    private final RestoreTarget target;
+
     private final Map<String, ModelRestore.Disk> disks = new HashMap<>();
     private final RestoreLedger ledger = new RestoreLedger(this);
     private String refusal = "";
 
     RestoreSimulation(long seed, DaemonProcedure procedure, int traceLines) {
         super(seed, procedure, traceLines, 150);
+        boolean toEnd = world.noise("operator", "target").chance(0.3);
+        target = toEnd ? RestoreTarget.of(RestoreTarget.Kind.END, "") : TARGET;
+        promotionMayLose = !toEnd;
         startMembers();
     }
 
@@ -105,6 +114,7 @@ final class RestoreSimulation extends ProcedureSimulation {
                             rollbackMayLose |=
                                     order.goal() == RestoreOrder.Goal.PROMOTE
                                             && !order.cutover().hadPrimary();
+                            promotionMayLose |= order.acceptsDataLoss();
                             write(order.begin());
                         }
                     });
@@ -127,12 +137,7 @@ final class RestoreSimulation extends ProcedureSimulation {
             return Outcome.NODE_LOST;
         }
         boolean ended =
-                repeat(
-                                planner ->
-                                        planner.current().isEmpty()
-                                                ? planner.recover("id", host, TARGET, true)
-                                                : planner.promote(),
-                                () -> serves(DataSet.RESTORED))
+                repeat(planner -> promote(planner, host), () -> serves(DataSet.RESTORED))
                         && (random.chance(0.4)
                                 || repeat(RestorePlanner::rollback, () -> serves(DataSet.PREVIOUS)))
                         && repeat(planner -> planner.remove(true), () -> stored().isEmpty());
@@ -143,6 +148,20 @@ final class RestoreSimulation extends ProcedureSimulation {
             world.violated("B3", "the cluster is not healthy: " + cluster.fleet().describe());
         }
         return serving == DataSet.RESTORED ? Outcome.PROMOTED : Outcome.ROLLED_BACK;
+    }
+
+    /** The operator accepts the loss of commits only after a cutover has stopped for them. */
+    private RestoreOrder promote(RestorePlanner planner, String host) {
+        if (planner.current().isEmpty()) {
+            return planner.recover("id", host, target, true);
+        }
+        boolean accepts =
+                target.kind() == RestoreTarget.Kind.END
+                        && (promotionMayLose
+                                || stored().flatMap(MaintenanceRun::error)
+                                        .filter(text -> text.contains("later commits"))
+                                        .isPresent());
+        return accepts ? planner.promote().acceptingDataLoss() : planner.promote();
     }
 
     /** A restore test is cancelled at any point, and must leave nothing that blocks the restore. */

@@ -3,7 +3,9 @@ package io.matriarch.engine.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.procedure.DaemonProcedure;
+import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreProcedure;
+import io.matriarch.engine.restore.RestoreStep;
 import io.matriarch.engine.restore.RestoreTask;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,36 @@ class RestoreSimulationTest {
         assertThat(String.join("\n", simulation.world.traceLines()))
                 .containsSubsequence(
                         "b  procedure step hold", "fault RESUME", "b  procedure fault PARTITION");
+    }
+
+    @Test
+    @Tag("slow")
+    void findsACutoverToTheEndThatDoesNotCompareTheMembers() {
+        DaemonProcedure planted =
+                ProcedureSimulation.altered(
+                        new RestoreProcedure(),
+                        next ->
+                                next instanceof RestoreTask task
+                                                && task.kind() == RestoreStep.COMPARE
+                                        ? RestoreTask.of(task.kind(), withoutMembers(task.order()))
+                                        : next);
+
+        assertThat(violations(0, 10, 6, planted)).anyMatch(found -> found.contains("B1"));
+    }
+
+    private static RestoreOrder withoutMembers(RestoreOrder o) {
+        return new RestoreOrder(
+                o.id(),
+                o.host(),
+                o.target(),
+                o.goal(),
+                o.origin(),
+                List.of(),
+                o.attempt(),
+                o.serial(),
+                o.cutover(),
+                o.cause(),
+                false);
     }
 
     @Test

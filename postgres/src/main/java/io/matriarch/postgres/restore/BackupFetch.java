@@ -170,12 +170,7 @@ record BackupFetch(
         }
         source = withTimelineOfCopy(source, target);
         SideTimelines.install(programs.installation().get(), copy(), source);
-        new RestoredCopy(
-                        source.backup().map(Backup::label),
-                        source.timeline(),
-                        target,
-                        Optional.empty(),
-                        Optional.empty())
+        new RestoredCopy(source.backup().map(Backup::label), source.timeline(), target)
                 .save(directory);
     }
 

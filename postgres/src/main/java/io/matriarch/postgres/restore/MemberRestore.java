@@ -9,6 +9,7 @@ import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.engine.restore.RestoreStep;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.engine.restore.RestoreTask;
+import io.matriarch.engine.restore.RestoredEnd;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.Installation;
@@ -98,9 +99,14 @@ public final class MemberRestore {
         return new PrimaryRequests(installation, server, new Cancellation()).archiveWal();
     }
 
-    /** See {@link PrimaryRequests#commitsSince}. */
+    /** See {@link MemberCommits#since}. */
     public String commitsSince(int timeline) throws IOException {
-        return new PrimaryRequests(installation, server, new Cancellation()).commitsSince(timeline);
+        return new MemberCommits(directory.data()).since(timeline);
+    }
+
+    /** See {@link MemberCommits#missingFrom}. */
+    public Optional<String> compare(RestoredEnd restored) throws IOException {
+        return new MemberCommits(directory.data()).missingFrom(restored);
     }
 
     /** Runs a step, except for its part on the poolers, and records its success. */
@@ -120,13 +126,14 @@ public final class MemberRestore {
                 recovery(warnings).fetch(order);
                 directory.report("");
             }
-            case REPLAY -> {
-                String access = recovery(warnings).replay(order);
-                directory.update(
-                        it -> it.after(step).reporting(order.goal().isCutover() ? "" : access));
-            }
+            case REPLAY -> replay(order, warnings);
             case PREPARE -> {
                 live.requireReplay(order);
+                if (order.restoresToEnd()) {
+                    missingCommits(order, warnings)
+                            .checkBeforeCutover(
+                                    backups(programs()).archive(directory.aside(DataSet.RESTORED)));
+                }
                 live.saveRoles(directory.aside(order.incoming()), warnings);
                 recordTimeline(
                         cutover(order, warnings)
@@ -134,6 +141,7 @@ public final class MemberRestore {
             }
             case HOLD -> live.hold();
             case STOP -> live.stop(state, task.checkpoint());
+            case COMPARE -> missingCommits(order, warnings).checkBeforeCommit();
             case SWITCH -> {
                 server.stopSoon(cancellation);
                 recordTimeline(cutover(order, warnings).switchOver(task.highestTimeline()));
@@ -156,6 +164,23 @@ public final class MemberRestore {
             }
         }
         directory.update(it -> it.after(step));
+    }
+
+    private void replay(RestoreOrder order, List<String> warnings)
+            throws IOException, SQLException {
+        String access = recovery(warnings).replay(order);
+        if (order.restoresToEnd() && !order.goal().isCutover()) {
+            try {
+                missingCommits(order, warnings).checkAfterReplay();
+            } catch (IOException e) {
+                warnings.add(access); // The operator can still read what the archive had.
+                throw e;
+            }
+        }
+        directory.update(
+                it ->
+                        it.after(RestoreStep.REPLAY)
+                                .reporting(order.goal().isCutover() ? "" : access));
     }
 
     /** Only a member with a restore section can read the archive as a restore does. */
@@ -198,6 +223,10 @@ public final class MemberRestore {
         programs().endLeftovers();
         return new PointInTimeRecovery(
                 backups(programs()), side(DataSet.RESTORED), cluster, warnings);
+    }
+
+    private MissingCommits missingCommits(RestoreOrder order, List<String> warnings) {
+        return new MissingCommits(side(DataSet.RESTORED), cluster, order, warnings);
     }
 
     private HostCutover cutover(RestoreOrder order, List<String> warnings) throws IOException {

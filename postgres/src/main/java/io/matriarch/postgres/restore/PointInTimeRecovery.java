@@ -1,5 +1,6 @@
 package io.matriarch.postgres.restore;
 
+import io.matriarch.engine.api.StepDocuments.Archived;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
@@ -7,6 +8,7 @@ import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -189,17 +191,23 @@ record PointInTimeRecovery(
     }
 
     private ReplayPosition reach(RestoreTarget target) throws IOException, SQLException {
-        if (cluster.read().timeline() > RestoredCopy.require(directory()).timeline()) {
+        Optional<Archived> archived =
+                new CurrentWal(cluster, server.programs().cancellation(), warnings)
+                        .archive(systemId());
+        long current = archived.isPresent() ? archived.get().timeline() : cluster.read().timeline();
+        if (current > RestoredCopy.require(directory()).timeline()) {
+            // There has been a failover while the backup was restored.
             server.kill();
-            backups.fetchOrReuse(
-                    target); // There may have been a failover while the backup was restored.
+            backups.fetchOrReuse(target);
         }
         boolean toEnd = target.kind() == RestoreTarget.Kind.END;
-        Optional<Lsn> now =
-                new CurrentWal(cluster, server.programs().cancellation(), warnings)
-                        .archive(systemId(), RestoredCopy.require(directory()).timeline(), toEnd);
-        ReplayPosition end =
-                replayer().run(now.filter(any -> toEnd).map(target::before).orElse(target));
+        Optional<ReplayPosition> atPrimary =
+                toEnd && archived.isPresent()
+                        ? reachPrimary(target, archived.get())
+                        : Optional.empty();
+        ReplayPosition end = atPrimary.isPresent() ? atPrimary.get() : replayer().run(target);
+        Optional<String> next =
+                toEnd && atPrimary.isEmpty() ? Optional.of(nextWalFile(end)) : Optional.empty();
         Optional<Lsn> earlier =
                 server.acceptsLogins() ? beforeUncommittedEffects(end) : Optional.empty();
         if (earlier.isPresent() && backups.canReach(target.before(earlier.get()))) {
@@ -209,8 +217,39 @@ record PointInTimeRecovery(
                     new ReplayPosition(
                             replayer().run(target.before(earlier.get())).lsn(), end.lastCommit());
         }
-        RestoredCopy.require(directory()).pausedAt(target, end).save(directory());
+        RestoredCopy.require(directory())
+                .pausedAt(target, end, atPrimary.isPresent(), next)
+                .save(directory());
         server.gate().settle();
         return end;
+    }
+
+    /** Empty if the archive does not lead to the position that the primary has reported. */
+    private Optional<ReplayPosition> reachPrimary(RestoreTarget target, Archived archived)
+            throws IOException, SQLException {
+        if (archived.timeline() != RestoredCopy.require(directory()).timeline()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(replayer().run(target.before(Lsn.parse(archived.position()))));
+        } catch (WalReplay.TargetNotReached e) {
+            warnings.add(
+                    "Warning: the primary has archived its WAL up to LSN %s, but a restore does not find all of it. Check that both use the same repository."
+                            .formatted(archived.position()));
+            return Optional.empty();
+        }
+    }
+
+    /** The first one that replay has not got. An incomplete record can reach past its position. */
+    private String nextWalFile(ReplayPosition end) throws IOException {
+        WalDirectory wal = WalDirectory.read(server.data());
+        WalDirectory.Timeline branch =
+                WalDirectory.timeline(server.data(), RestoredCopy.require(directory()).timeline());
+        List<Lsn> present = wal.segments(branch, end.lsn());
+        return wal.segmentName(
+                branch,
+                present.isEmpty()
+                        ? end.lsn().bytes()
+                        : present.getLast().bytes() + wal.segmentSize());
     }
 }

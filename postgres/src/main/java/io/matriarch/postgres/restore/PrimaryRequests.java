@@ -7,8 +7,6 @@ import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
-import io.matriarch.postgres.wal.CommitScanner;
-import io.matriarch.postgres.wal.CommitSummary;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,16 +24,14 @@ record PrimaryRequests(
         Supplier<Installation> installation, HeldServer server, Cancellation cancellation) {
     private static final Duration ARCHIVE_LIMIT = Duration.ofMinutes(1);
     private static final String READY = ".ready";
-    private static final Duration SCAN_LIMIT = Duration.ofSeconds(15);
 
     /**
-     * Commits a transaction, and waits until it is archived. Returns a position before that commit.
+     * Commits a transaction, and waits until it is archived. Returns a position before that
+     * transaction.
      */
     Archived archiveWal() throws IOException, SQLException {
         Commit commit = commitAndArchive();
-        return new Archived(
-                commit.position.toString(),
-                Optional.of((long) WalDirectory.timelineOf(commit.segment)));
+        return new Archived(commit.position.toString(), WalDirectory.timelineOf(commit.segment));
     }
 
     private record Commit(Lsn position, String segment) {}
@@ -44,10 +40,11 @@ record PrimaryRequests(
         try (Connection connection = server.connect()) {
             Lsn position =
                     Lsn.parse(
-                            Sql.column(
-                                            connection,
-                                            "SELECT pg_catalog.pg_logical_emit_message(true, 'matriarch', 'restore')")
+                            Sql.column(connection, "SELECT pg_catalog.pg_current_wal_insert_lsn()")
                                     .get(0));
+            Sql.column(
+                    connection,
+                    "SELECT pg_catalog.pg_logical_emit_message(true, 'matriarch', 'restore')");
             String segment =
                     Sql.column(
                                     connection,
@@ -107,23 +104,5 @@ record PrimaryRequests(
                                 warnings.add(
                                         "Warning: archive_command has succeeded, but a restore does not find WAL file %s (%s). Check that both use the same repository."
                                                 .formatted(segment, reason)));
-    }
-
-    /** Describes the commits since this timeline began. */
-    String commitsSince(int timeline) throws IOException {
-        Path data = installation.get().dataPath();
-        CommitSummary commits =
-                CommitScanner.scan(
-                        data,
-                        SideTimelines.newest(data),
-                        WalDirectory.timeline(data, timeline).begin(),
-                        SCAN_LIMIT,
-                        cancellation);
-        return (commits.incomplete().isPresent() ? "at least " : "")
-                + commits.count()
-                + (commits.count() == 1 ? " transaction" : " transactions")
-                + commits.first()
-                        .map(first -> " from " + first + " to " + commits.last().orElseThrow())
-                        .orElse("");
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.api.StepDocuments.Archived;
+import io.matriarch.engine.restore.RestoredEnd;
 import io.matriarch.postgres.procedure.ProcedureCluster;
 import java.io.IOException;
 import java.util.Map;
@@ -10,6 +11,9 @@ import java.util.Optional;
 public interface RestoreCluster extends ProcedureCluster {
     /** Calls {@link MemberRestore#archiveWal} on that member. */
     Archived archiveWal(String leader) throws IOException;
+
+    /** Calls {@link MemberRestore#compare} on that member. */
+    Optional<String> compare(String member, RestoredEnd restored) throws IOException;
 
     /** The role in {@code poolers.username}. */
     Optional<String> poolerRole();

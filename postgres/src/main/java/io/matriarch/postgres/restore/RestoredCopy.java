@@ -20,14 +20,25 @@ import java.util.Optional;
  * @param target the last one that replay was started for
  * @param position where replay has paused for that target
  * @param lastCommit the last one before that position, if it is known
+ * @param endSetByPrimary a restore to the end has reached the position that a primary had archived
+ *     for it
+ * @param nextWalFile the one after the end of the archive, if a restore to the end has stopped
+ *     there
  */
 record RestoredCopy(
         Optional<String> backup,
         int timeline,
         RestoreTarget target,
         Optional<Lsn> position,
-        Optional<Instant> lastCommit) {
+        Optional<Instant> lastCommit,
+        boolean endSetByPrimary,
+        Optional<String> nextWalFile) {
     private static final String FILE = "copy.json";
+
+    /** A copy whose replay has not reached this target. */
+    RestoredCopy(Optional<String> backup, int timeline, RestoreTarget target) {
+        this(backup, timeline, target, Optional.empty(), Optional.empty(), false, Optional.empty());
+    }
 
     static Optional<RestoredCopy> read(RestoreDirectory directory) throws IOException {
         Fields json = directory.read(FILE);
@@ -39,7 +50,9 @@ record RestoredCopy(
                                 json.integer("timeline"),
                                 RestoreTarget.of(json.child("target")),
                                 json.text("position").map(Lsn::parse),
-                                json.text("last_commit").map(Instant::parse)));
+                                json.text("last_commit").map(Instant::parse),
+                                json.truthy("end_set_by_primary"),
+                                json.text("next_wal_file")));
     }
 
     static RestoredCopy require(RestoreDirectory directory) throws IOException {
@@ -69,12 +82,24 @@ record RestoredCopy(
         json.put("target", target.toJson());
         position.ifPresent(lsn -> json.put("position", lsn.toString()));
         lastCommit.ifPresent(time -> json.put("last_commit", time.toString()));
+        json.put("end_set_by_primary", endSetByPrimary);
+        nextWalFile.ifPresent(name -> json.put("next_wal_file", name));
         directory.write(FILE, json);
     }
 
-    RestoredCopy pausedAt(RestoreTarget reached, ReplayPosition end) {
+    RestoredCopy pausedAt(
+            RestoreTarget reached,
+            ReplayPosition end,
+            boolean setByPrimary,
+            Optional<String> next) {
         return new RestoredCopy(
-                backup, timeline, reached, Optional.of(end.lsn()), end.lastCommit());
+                backup,
+                timeline,
+                reached,
+                Optional.of(end.lsn()),
+                end.lastCommit(),
+                setByPrimary,
+                next);
     }
 
     /** Empty until replay has reached the target. */

@@ -40,6 +40,15 @@ record WalReplay(
         WHERE pg_catalog.pg_is_in_recovery()
         """;
 
+    /** The archive ends before the target. */
+    static final class TargetNotReached extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private TargetNotReached(String message) {
+            super(message);
+        }
+    }
+
     private record Status(ReplayPosition position, boolean paused) {}
 
     /** Empty while the server accepts no connections. */
@@ -241,7 +250,7 @@ record WalReplay(
                             "check the target, and if it is older than the backup, choose an earlier one with --backup";
                     default -> "choose an earlier target, or --to-end";
                 };
-        return new IOException(
+        return new TargetNotReached(
                 "the archive ends %s, and replay has not reached %s; %s"
                         .formatted(end.describe(target), target.describe(), remedy));
     }

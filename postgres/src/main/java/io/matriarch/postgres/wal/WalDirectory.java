@@ -33,18 +33,22 @@ public final class WalDirectory {
     public static final String CLONE_LABEL = "Matriarch replica";
 
     /** Offsets in XLogLongPageHeaderData. */
+    private static final int SYSTEM_ID = 24;
+
     private static final int SEGMENT_SIZE = 32;
 
     private static final int PAGE_SIZE = 36;
 
     private final Path dataDirectory;
     private final List<Integer> timelines;
+    private final long systemId;
     private final int segmentSize;
     private final int pageSize;
 
     private WalDirectory(Path dataDirectory, List<Integer> timelines, ByteBuffer header) {
         this.dataDirectory = dataDirectory;
         this.timelines = timelines;
+        this.systemId = header.getLong(SYSTEM_ID);
         this.segmentSize = header.getInt(SEGMENT_SIZE);
         this.pageSize = header.getInt(PAGE_SIZE);
     }
@@ -181,6 +185,11 @@ public final class WalDirectory {
                 .map(WalDirectory::timelineOf)
                 .sorted(Comparator.reverseOrder())
                 .toList();
+    }
+
+    /** That of the database system which has written this WAL. */
+    public String systemId() {
+        return Long.toUnsignedString(systemId);
     }
 
     public int segmentSize() {

@@ -91,9 +91,7 @@ class RecoveryRulesTest {
                 new RestoredCopy(
                         Optional.empty(),
                         1,
-                        RestoreTarget.of(RestoreTarget.Kind.TIME, "2026-01-31T10:00:00+00:00"),
-                        Optional.empty(),
-                        Optional.empty());
+                        RestoreTarget.of(RestoreTarget.Kind.TIME, "2026-01-31T10:00:00+00:00"));
         assertThat(copy.precedes(RestoreTarget.of(kind, value), Lsn.parse("0/50")))
                 .isEqualTo(continues);
     }
