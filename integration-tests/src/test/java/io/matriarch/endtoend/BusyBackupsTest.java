@@ -255,8 +255,8 @@ class BusyBackupsTest {
         hosts.admin("systemctl stop matriarch-demo-backup.timer");
         String primary = hosts.primary();
         until(
-                () -> hosts.on(primary, "ls " + DATA + "pg_wal"),
-                files -> files.contains("matriarch_archive_checked_"));
+                () -> hosts.on(primary, "journalctl -u matriarch -o cat"),
+                log -> log.contains("checked the WAL archive"));
         awaitExplain(HEALTHY);
         return target;
     }

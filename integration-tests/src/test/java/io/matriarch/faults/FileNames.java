@@ -19,7 +19,6 @@ final class FileNames {
     private static final Set<String> USUAL =
             Set.of(
                     "node#.discarded",
-                    "node#/pg_wal/matriarch_archive_checked_#",
                     "node#/pg_wal/#.history",
                     "node#/pg_wal/#.partial",
                     "node#/pg_wal/#.#.backup",

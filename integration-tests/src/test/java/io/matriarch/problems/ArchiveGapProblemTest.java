@@ -54,7 +54,6 @@ class ArchiveGapProblemTest {
                 .contains("cannot reach timeline 3", "could not archive \"00000002.history\"");
         assertThat(directory.resolve("archived-" + segment)).exists();
 
-        // The former leader rejoins while the links to its segments exist.
         second.start();
         operator.awaitOnly(third, "archive_gap");
         Files.delete(refusal);

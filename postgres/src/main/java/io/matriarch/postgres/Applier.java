@@ -3,11 +3,15 @@ package io.matriarch.postgres;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.Fault;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Runs the {@link RoutineDuties} after a cycle of the HA loop, unless an action runs. */
 final class Applier {
@@ -27,6 +31,15 @@ final class Applier {
     void apply(Settings settings, Optional<ClusterView> view) {
         waiting.set(Optional.of(new Duty.Cycle(settings, view)));
         again();
+    }
+
+    /** For duties that must also run while the HA loop passes on no cycle. */
+    void repeat(ScheduledExecutorService timer, Duration interval, Supplier<Settings> settings) {
+        timer.scheduleWithFixedDelay(
+                () -> apply(settings.get(), Optional.empty()),
+                interval.toNanos(),
+                interval.toNanos(),
+                TimeUnit.NANOSECONDS);
     }
 
     /** Call when an action has ended, for the cycle that has waited for it. */

@@ -4,19 +4,16 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
-import io.matriarch.postgres.archive.ReadyWal;
+import io.matriarch.postgres.archive.UnarchivedWal;
 import io.matriarch.postgres.bootstrap.Adoption;
 import io.matriarch.postgres.clone.ReplicaCreator;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.replication.Follower;
-import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,7 +27,7 @@ record CloneActions(
         ReplicaCreator creator,
         Stopper stopper,
         Follower follower,
-        ReadyWal readyWal) {
+        UnarchivedWal unarchived) {
 
     ActionResult fromMember(PostgresAction.Clone clone, Cancellation cancellation) {
         ActionResult created =
@@ -55,23 +52,12 @@ record CloneActions(
         if (!stopped.succeeded()) {
             return stopped;
         }
-        if (hasOwnUnarchivedWal()) {
-            readyWal.archiveUnlessStalled(cancellation);
-        }
+        unarchived.beforeReplacement(cancellation);
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
         }
         ActionResult created = creator.create(it.source(), it.fromLeader(), cancellation);
         return start(created, Optional.of(it.follow()), cancellation);
-    }
-
-    /** Only a former primary has any. A base backup or a rewind brings the files of its source. */
-    private boolean hasOwnUnarchivedWal() {
-        DataDirectory directory = installation.get().directory();
-        return directory.major() > 0
-                && !directory.recoveryConfigured()
-                && Files.notExists(installation.get().dataPath().resolve("backup_label"))
-                && !new HalfRewound(installation).present();
     }
 
     /** Only a reinitialization may replace existing data. */

@@ -10,7 +10,7 @@ import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.ServerDiagnostics;
-import io.matriarch.postgres.archive.ArchiveMonitor;
+import io.matriarch.postgres.archive.ArchiveOutbox;
 import io.matriarch.postgres.diagnostics.Diagnostics;
 import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.monitor.HealthProbes;
@@ -41,7 +41,7 @@ public final class LocalPostgres implements AutoCloseable {
     private final Observations observations;
     private final Guardian guardian;
     private final Diagnostics diagnostics;
-    private final ArchiveMonitor archive;
+    private final ArchiveOutbox outbox;
     private final Supplier<List<Fault>> faults;
     private final List<Runnable> shutdown;
 
@@ -72,7 +72,7 @@ public final class LocalPostgres implements AutoCloseable {
         observations = wiring.observations;
         guardian = wiring.guardian;
         diagnostics = wiring.diagnostics;
-        archive = wiring.archive;
+        outbox = wiring.outbox;
         faults = wiring.faults;
         shutdown = wiring.shutdown;
     }
@@ -108,7 +108,7 @@ public final class LocalPostgres implements AutoCloseable {
     /** See {@link Diagnostics#diagnose}. */
     public void diagnose(List<Path> directories, Consumer<ServerDiagnostics> to) {
         List<Fault> own = faults.get();
-        diagnostics.diagnose(archive.gap(), directories, found -> to.accept(found.plus(own)));
+        diagnostics.diagnose(outbox.gap(), directories, found -> to.accept(found.plus(own)));
     }
 
     /** See {@link ConfigChecks#problems}. */

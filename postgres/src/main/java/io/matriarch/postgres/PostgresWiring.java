@@ -9,7 +9,7 @@ import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.postgres.archive.ArchiveMonitor;
-import io.matriarch.postgres.archive.ReadyWal;
+import io.matriarch.postgres.archive.ArchiveOutbox;
 import io.matriarch.postgres.archive.UnarchivedWal;
 import io.matriarch.postgres.bootstrap.Adoption;
 import io.matriarch.postgres.bootstrap.Bootstrapper;
@@ -110,7 +110,7 @@ final class PostgresWiring {
     final LocalProcedures procedures;
     final OfferedWal offeredWal;
     final Guardian guardian;
-    final ArchiveMonitor archive;
+    final ArchiveOutbox outbox;
     final Observations observations;
     final Diagnostics diagnostics;
     final PostgresPorts ports;
@@ -213,9 +213,10 @@ final class PostgresWiring {
 
         // The WAL archive
         StoppedSettings settings = new StoppedSettings(installation, files);
-        ReadyWal readyWal = new ReadyWal(installation, settings);
-        UnarchivedWal unarchived = new UnarchivedWal(installation, tracker, settings, io);
-        archive = new ArchiveMonitor(installation, tracker, lifecycle, dcs, memberFiles, io);
+        outbox = new ArchiveOutbox(installation, tracker, lifecycle, io);
+        UnarchivedWal unarchived = new UnarchivedWal(installation, dcs, settings, outbox);
+        ArchiveMonitor archive =
+                new ArchiveMonitor(installation, tracker, lifecycle, dcs, memberFiles, io);
 
         // The other actions
         DiscardedWal discarded = new DiscardedWal(installation);
@@ -296,6 +297,7 @@ final class PostgresWiring {
                         heartbeat,
                         commitWaits,
                         hostDefects,
+                        outbox,
                         callbacks,
                         actionRuns,
                         new AtomicBoolean(tracker.postmaster().isPresent()));
@@ -352,7 +354,9 @@ final class PostgresWiring {
                         reconnector,
                         new StandbyRepair(installation, blockers, recoveryPoint),
                         slots);
-        Applier applier = new Applier(duties.list(), lanes.applying(), actionRuns);
+        Duty retention =
+                duties.archive(new ArchiveRetention(lifecycle, dcs, observations, slots, outbox));
+        Applier applier = new Applier(duties.list(retention), lanes.applying(), actionRuns);
 
         // The ports, and the procedures
         WalInstaller installer =
@@ -422,7 +426,7 @@ final class PostgresWiring {
                                 creator,
                                 stopper,
                                 follower,
-                                readyWal),
+                                unarchived),
                         new StartStopActions(
                                 installation,
                                 tracker,
@@ -439,7 +443,7 @@ final class PostgresWiring {
                         offeredWal,
                         new Divergence(installation, tracker),
                         rewinder,
-                        new CrashRecoverer(installation, tracker, starter, dcs, readyWal));
+                        new CrashRecoverer(installation, tracker, starter));
         LocalActions actionPort =
                 new LocalActions(
                         installation,
@@ -510,7 +514,7 @@ final class PostgresWiring {
                         archive::close,
                         restoreCommand::close,
                         diagnostics::close,
-                        unarchived::close,
+                        outbox::close,
                         exits::close, // Its listeners use the threads.
                         lanes::close,
                         heartbeat::close,
@@ -526,7 +530,11 @@ final class PostgresWiring {
                         server ->
                                 io.execute(
                                         () -> LogRelay.protectRunning(installation.get(), server)));
-        unarchived.archiveInBackground();
+        new Applier(List.of(retention), lanes.applying(), actionRuns)
+                .repeat(
+                        lanes.timer(),
+                        ArchiveRetention.INTERVAL,
+                        () -> installation.get().effective().settings());
         new Watcher(installation, tracker, exits, wakeLoop, lanes.timer()).start();
         lanes.fence().execute(fencing::rehearse);
         lanes.terms().execute(() -> saveMemberId(files, memberFiles.termFile()));

@@ -36,8 +36,8 @@ record RoutineDuties(
         StandbyRepair repair,
         SlotMaintenance slots) {
 
-    /** In the order in which they run. */
-    List<Duty> list() {
+    /** In the order in which they run. The members get their slots before the archive does. */
+    List<Duty> list(Duty archive) {
         return List.of(
                 new Duty(
                         "the check of the server's owner",
@@ -96,10 +96,16 @@ record RoutineDuties(
                         "maintain replication slots",
                         cycle -> isRunning() && cycle.view().isPresent(),
                         this::maintainSlots),
+                archive,
                 whileRunning(
                         "the reservation of disk space",
                         "reserve disk space for postgresql.conf",
                         cycle -> reserve.fill()));
+    }
+
+    Duty archive(ArchiveRetention retention) {
+        return whileRunning(
+                "the retention of unarchived WAL", "keep the WAL that is not archived", retention);
     }
 
     private Duty whileRunning(String name, String task, Duty.Work work) {

@@ -54,13 +54,13 @@ record StartStopActions(
     }
 
     ActionResult startStandby(PostgresAction.StartStandby it, Cancellation cancellation) {
-        unarchived.save(cancellation);
+        if (tracker.postmaster().isEmpty()) {
+            unarchived.beforeStandby(cancellation);
+        }
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
         }
-        ActionResult result = follower.startStandby(it.upstream(), it.timeout(), cancellation);
-        unarchived.archiveInBackground();
-        return result;
+        return follower.startStandby(it.upstream(), it.timeout(), cancellation);
     }
 
     ActionResult stop(

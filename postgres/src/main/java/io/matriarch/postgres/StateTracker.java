@@ -5,6 +5,7 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.engine.port.WalReceiverTimes;
+import io.matriarch.postgres.archive.ArchiveOutbox;
 import io.matriarch.postgres.diagnostics.HostDefectMonitor;
 import io.matriarch.postgres.monitor.CommitWaitMonitor;
 import io.matriarch.postgres.monitor.Heartbeat;
@@ -44,6 +45,7 @@ record StateTracker(
         Heartbeat heartbeat,
         CommitWaitMonitor commitWaits,
         HostDefectMonitor hostDefects,
+        ArchiveOutbox outbox,
         Callbacks callbacks,
         BooleanSupplier actionRuns,
         AtomicBoolean joining) {
@@ -89,7 +91,8 @@ record StateTracker(
                         ? new WalReceiverTimes(seen.walWrittenAt(), tracker.receiverExitedAt())
                         : WalReceiverTimes.UNKNOWN,
                 hostDefects.current(installation.get().effective().local()),
-                seen.recovery());
+                seen.recovery(),
+                outbox.report());
     }
 
     /** Starts the checks of whether commits and logical consumers wait for the listed standbys. */

@@ -1,13 +1,16 @@
 package io.matriarch.postgres;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.port.LocalState;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.Snapshot;
 import java.io.IOException;
@@ -23,6 +26,7 @@ public final class Cluster {
     private final TreeMap<String, Member> members = new TreeMap<>();
     private final List<String> retained = new ArrayList<>();
     private Optional<Node> leader;
+    private Optional<ArchiveProgress> archive = Optional.empty();
     private Optional<List<HistoryLine>> history = Optional.empty();
 
     public Cluster(Node leader) {
@@ -74,6 +78,25 @@ public final class Cluster {
         history = Optional.of(HistoryFile.read(primary.data(), timeline, primary.name));
     }
 
+    /** This primary leads, and publishes its timeline and the progress of the archive. */
+    public void publishArchive(Node primary, LocalState state) {
+        leader = Optional.of(primary);
+        int timeline = state.status().orElseThrow().timeline();
+        members.put(
+                primary.name,
+                Node.member(
+                        primary.name,
+                        primary.url(),
+                        Role.PRIMARY,
+                        timeline,
+                        Optional.of(primary.name)));
+        archive = state.archive().after(archive);
+    }
+
+    public Optional<ArchiveProgress> archive() {
+        return archive;
+    }
+
     public void apply(Node node, Map<String, Object> document) {
         node.apply(DynamicConfig.settings(new TreeMap<>(document)).settings(), Optional.of(view()));
     }
@@ -90,7 +113,18 @@ public final class Cluster {
                 SyncState.NONE,
                 Optional.empty(),
                 history,
-                new ClusterStatus(Lsn.ZERO, positions, retained),
+                new ClusterStatus(
+                        Lsn.ZERO,
+                        positions,
+                        retained,
+                        Optional.empty(),
+                        0,
+                        Optional.empty(),
+                        Optional.empty(),
+                        LogicalSlots.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        archive),
                 Map.of(),
                 Snapshot.empty(System.nanoTime()));
     }

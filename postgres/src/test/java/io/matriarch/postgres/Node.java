@@ -399,6 +399,12 @@ public final class Node implements AutoCloseable {
     }
 
     public static Member member(String name, String url, Role role, int timeline) {
+        return member(name, url, role, timeline, Optional.empty());
+    }
+
+    /** A member without an ID runs Patroni. */
+    public static Member member(
+            String name, String url, Role role, int timeline, Optional<String> id) {
         return new Member(
                 name,
                 Optional.of(url),
@@ -417,7 +423,7 @@ public final class Node implements AutoCloseable {
                 Optional.empty(),
                 false,
                 Optional.empty(),
-                Optional.empty(),
+                id,
                 Optional.empty(),
                 Placement.NONE,
                 Optional.empty());

@@ -42,7 +42,8 @@ enum Layout {
             "matriarch_logical_slots",
             "matriarch_floor",
             "matriarch_unfenced",
-            "matriarch_crash_handover"),
+            "matriarch_crash_handover",
+            "matriarch_archive"),
     FAILOVER(EntryKind.FAILOVER, "leader", "member", "site", "scheduled_at"),
     SYNC(EntryKind.SYNC, "leader", "quorum", "sync_standby", "cross_site_mode");
 

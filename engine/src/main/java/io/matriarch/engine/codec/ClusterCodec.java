@@ -202,6 +202,11 @@ public final class ClusterCodec {
             fields.put(CRASH_RELEASE, release);
             flat.put(CRASH_RELEASE, Json.compact(release));
         }
+        if (status.archive().isPresent()) {
+            Map<String, Object> archive = ArchiveProgressCodec.values(status.archive().get());
+            fields.put(ArchiveProgressCodec.KEY, archive);
+            flat.put(ArchiveProgressCodec.KEY, Json.compact(archive));
+        }
         LogicalSlotsCodec.write(status.logicalSlots(), fields, flat);
         return new Value(Json.compact(fields), flat);
     }

@@ -92,7 +92,9 @@ final class ValueReader {
                                         object(fields, ClusterCodec.UNFENCED)
                                                 .flatMap(ValueReader::unfenced),
                                         object(fields, ClusterCodec.CRASH_RELEASE)
-                                                .flatMap(TermCodec::crashRelease)))
+                                                .flatMap(TermCodec::crashRelease),
+                                        object(fields, ArchiveProgressCodec.KEY)
+                                                .flatMap(ArchiveProgressCodec::read)))
                 .orElse(ClusterStatus.NONE);
     }
 

@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param logicalSlots what a successor needs for the logical consumers
  * @param unfenced a copy from the term, for members that never read the key of that leader
  * @param crashRelease present from a crash handover until the next leader runs a primary
+ * @param archive published by a primary that archives its WAL
  */
 public record ClusterStatus(
         Lsn optime,
@@ -31,7 +32,8 @@ public record ClusterStatus(
         Optional<String> currentSite,
         LogicalSlots logicalSlots,
         Optional<Unfenced> unfenced,
-        Optional<CrashRelease> crashRelease) {
+        Optional<CrashRelease> crashRelease,
+        Optional<ArchiveProgress> archive) {
 
     /** The leader of this term has turned its fencing off for maintenance mode. */
     public record Unfenced(long term, String leader) {}
@@ -55,6 +57,7 @@ public record ClusterStatus(
                 Optional.empty(),
                 LogicalSlots.NONE,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -69,7 +72,8 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease);
+                crashRelease,
+                archive);
     }
 
     /** The same with these, where they are newer. */
@@ -86,7 +90,9 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease);
+                crashRelease,
+                archive.map(
+                        it -> it.advancedTo(newer.getOrDefault(ArchiveProgress.SLOT, Lsn.ZERO))));
     }
 
     public ClusterStatus withOptime(Lsn position) {
@@ -100,7 +106,8 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease);
+                crashRelease,
+                archive);
     }
 
     /** The status that a leader leaves behind in a clean handover. */
@@ -115,7 +122,8 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease);
+                crashRelease,
+                archive);
     }
 
     /** The same status with another floor. */
@@ -130,7 +138,8 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease);
+                crashRelease,
+                archive);
     }
 
     /** The same status after a crash handover. */
@@ -145,7 +154,8 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                Optional.of(release));
+                Optional.of(release),
+                archive);
     }
 
     /** The same status after the leader has left maintenance mode. */
@@ -160,6 +170,7 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 Optional.empty(),
-                crashRelease);
+                crashRelease,
+                archive);
     }
 }

@@ -45,7 +45,8 @@ public record LocalState(
         Optional<CopyProgress> copy,
         WalReceiverTimes receiver,
         List<HostDefect> defects,
-        Optional<RecoveryFacts> recovery) {
+        Optional<RecoveryFacts> recovery,
+        ArchiveReport archive) {
     /** A state without the times of the WAL receiver, and without defects. */
     public LocalState(
             DataDirectory dataDirectory,
@@ -77,7 +78,8 @@ public record LocalState(
                 copy,
                 WalReceiverTimes.UNKNOWN,
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                new ArchiveReport.Unknown());
     }
 
     /** What lies at data_dir. */

@@ -1,5 +1,6 @@
 package io.matriarch.engine.replication;
 
+import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
@@ -32,6 +33,8 @@ import java.util.TreeSet;
  *   <li>it is physical, and has lost its WAL, retains none, or holds back VACUUM ({@link
  *       #adjustPhysical}).
  * </ul>
+ *
+ * <p>The slot for the WAL archive follows the {@link ArchivePlanner}, also without the DCS.
  */
 public final class SlotPlanner {
     /**
@@ -109,7 +112,9 @@ public final class SlotPlanner {
                 slot.decoding().isPresent()
                         ? mayLeadAgain()
                         : slot.restart().isZero() && facts.listed().contains(name);
-        if (needed || (facts.settings().pause() && !wanted.containsKey(name))) {
+        if (needed
+                || name.equals(ArchiveProgress.SLOT)
+                || (facts.settings().pause() && !wanted.containsKey(name))) {
             return false;
         }
         return blocksSynchronization(name, slot)

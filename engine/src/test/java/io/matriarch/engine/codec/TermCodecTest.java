@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.RestResponse;
+import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.CrashRelease;
@@ -122,6 +123,24 @@ class TermCodecTest {
 
         assertThat(status.crashRelease())
                 .contains(new CrashRelease(5, "a", "b", wal(Branch.FIRST, 900)));
+        assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
+    }
+
+    @Test
+    void theStatusHasTheProgressOfTheArchive() {
+        String text =
+                """
+                {"optime":900,"matriarch_archive":{"system_id":"7",\
+                "wal_branch":{"timeline":1,"switchpoints":[]},"wal_end":800,"gap_from":100,"gap_to":300}}""";
+
+        ClusterStatus status = ValueReader.status(text);
+
+        assertThat(status.archive())
+                .contains(
+                        new ArchiveProgress(
+                                "7",
+                                wal(Branch.FIRST, 800),
+                                Optional.of(new ArchiveProgress.Gap(new Lsn(100), new Lsn(300)))));
         assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
     }
 

@@ -13,6 +13,7 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.Agreement;
+import io.matriarch.engine.port.ArchiveReport;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
@@ -250,7 +251,8 @@ final class ModelPostgres implements PostgresPort {
                                         "a database needs a locale",
                                         "not installed"))
                         : List.of(),
-                recovery());
+                recovery(),
+                new ArchiveReport.Off());
     }
 
     private Optional<RecoveryFacts> recovery() {

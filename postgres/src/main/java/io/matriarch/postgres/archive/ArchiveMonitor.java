@@ -3,7 +3,6 @@ package io.matriarch.postgres.archive;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
-import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.BackgroundCheck;
 import io.matriarch.postgres.os.Cancellation;
@@ -27,8 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the WAL archive for new timelines on behalf of a running standby. It restores the
- * cluster's own timelines, and logs each other timeline once. On a primary it completes the
- * archive: see {@link ArchiveBackfill}.
+ * cluster's own timelines, and logs each other timeline once.
  */
 public final class ArchiveMonitor {
     private static final Logger log = LoggerFactory.getLogger(ArchiveMonitor.class);
@@ -39,7 +37,6 @@ public final class ArchiveMonitor {
     private final DcsCache dcs;
     private final WalArchive archive;
     private final HistoryRestorer restorer;
-    private final BackfillRunner backfill;
     private volatile Cancellation running = new Cancellation();
     private volatile boolean closed;
 
@@ -65,26 +62,18 @@ public final class ArchiveMonitor {
         this.archive = new WalArchive(installation, "monitor");
         this.restorer =
                 new HistoryRestorer(installation, tracker, lifecycle, dcs, memberFiles, archive);
-        this.backfill = new BackfillRunner(installation, tracker, lifecycle, background);
     }
 
     /** Starts a check unless one is running. Returns immediately, and reads no disk. */
     public void check() {
-        backfill.update();
         RestoreCommand.restricted(installation.get().config())
                 .ifPresent(command -> timelines.start(() -> run(command)));
-    }
-
-    /** What the primary could not add to the archive. Reads no disk. */
-    public Optional<ArchiveGap> gap() {
-        return backfill.gap();
     }
 
     /** Ends the commands that are still running. */
     public void close() {
         closed = true;
         running.cancel();
-        backfill.cancel();
     }
 
     /**
@@ -93,8 +82,7 @@ public final class ArchiveMonitor {
      */
     public void suspend(Cancellation cancellation) {
         running.cancel();
-        CompletableFuture<?> ended =
-                CompletableFuture.allOf(timelines.current(), backfill.cancel());
+        CompletableFuture<?> ended = timelines.current();
         boolean waits = true;
         while (waits && !ended.isDone()) {
             waits = cancellation.tick();

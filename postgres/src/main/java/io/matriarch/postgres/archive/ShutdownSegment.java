@@ -68,8 +68,7 @@ public final class ShutdownSegment {
             }
             long deadline =
                     System.nanoTime() + installation.get().config().pgCtlTimeout().toNanos();
-            SortedSet<String> segments =
-                    new TreeSet<>(ReadyWal.ready(wal().resolve("archive_status")));
+            SortedSet<String> segments = new TreeSet<>(new OutboxFiles(installation).queue());
             segments.removeIf(name -> !Files.exists(wal().resolve(name)));
             segments.add(segment);
             for (String name : segments) {
@@ -121,7 +120,7 @@ public final class ShutdownSegment {
             Duration left = Duration.ofNanos(deadline - System.nanoTime());
             Commands.Result result = archive.push(command, wal().resolve(name), left, cancellation);
             if (result.ok()) {
-                archive.markArchived(wal().resolve(name));
+                new OutboxFiles(installation).dequeue(name);
                 return;
             }
             if (result.code() < 0) {

@@ -20,24 +20,14 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Writes and reads the WAL archive with the commands of the operator, without PostgreSQL. These
- * classes {@link #push} the files that PostgreSQL would leave out:
- *
- * <ul>
- *   <li>{@link ReadyWal}, before a rewind or a crash recovery;
- *   <li>{@link UnarchivedWal}, when a former primary starts as a standby or is rewound;
- *   <li>{@link ShutdownSegment}, when the cluster becomes a standby cluster;
- *   <li>{@link ArchiveBackfill}, on a new primary, for what the old one did not archive.
- * </ul>
- */
+/** Writes and reads the WAL archive with the commands of the operator, without PostgreSQL. */
 public final class WalArchive {
     private static final Logger log = LoggerFactory.getLogger(WalArchive.class);
 
     /** As in PostgreSQL, a higher exit code means a signal or a command that could not be run. */
     private static final int LAST_NOT_FOUND_CODE = 125;
 
-    /** For a command that a rewind or a crash recovery waits for. */
+    /** For a command that a rewind waits for. */
     static final Duration LONG_LIMIT = Duration.ofHours(1);
 
     /**
@@ -126,12 +116,6 @@ public final class WalArchive {
             log.debug("could not compare {} with the archive: {}", file, ErrorText.of(e));
             return result;
         }
-    }
-
-    /** Keeps PostgreSQL from archiving this file of pg_wal again. */
-    void markArchived(Path file) throws IOException {
-        installation.get().files().write(WalDirectory.status(file, "done"), "");
-        Files.deleteIfExists(WalDirectory.status(file, "ready"));
     }
 
     /** Copies an archived file to a path in the data directory. */

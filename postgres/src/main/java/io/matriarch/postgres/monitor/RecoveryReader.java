@@ -7,6 +7,7 @@ import io.matriarch.engine.port.RecoveryFacts;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.SlotFiles;
 import io.matriarch.postgres.server.UncleanPrimary;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;

@@ -7,8 +7,6 @@ import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.replication.BlockedReplay;
-import io.matriarch.postgres.archive.ArchiveBackfill;
-import io.matriarch.postgres.archive.BackfillFiles;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.lifecycle.ArchiveCleanup;
 import io.matriarch.postgres.lifecycle.Guardian;
@@ -58,7 +56,6 @@ public final class Promoter {
     private final PromoteRequest request;
     private final Headway headway;
     private final TimelinePlaceholders placeholders;
-    private final Reloader reloader;
     private final TimelineSkipper skipper;
     private final ReplayBlockers blockers;
     private final RestoreCommandWatch restoreCommand;
@@ -92,7 +89,6 @@ public final class Promoter {
         this.request = new PromoteRequest(installation, tracker);
         this.headway = new Headway(installation, tracker, dcs, overrides, reloader);
         this.placeholders = new TimelinePlaceholders(installation);
-        this.reloader = reloader;
         this.skipper = new TimelineSkipper(installation, placeholders, reloader);
         request.withdraw();
         blockers.restoreSettings();
@@ -158,9 +154,6 @@ public final class Promoter {
             if (!request.isDone()) {
                 new PausedReplay(installation).beforePromotion();
                 skipper.skipUsed(highestTimeline, archive::givesUp, cancellation);
-                if (ArchiveBackfill.isConfigured(installation.get().config())) {
-                    keepSegments();
-                }
                 if (cancellation.cancelled()) {
                     return new ActionResult.Cancelled();
                 }
@@ -177,17 +170,6 @@ public final class Promoter {
         progress.accept(new ActionProgress.Promoted());
         try (ReplayBlockers.Watch watch = blockers.watch(BlockedReplay.GRACE)) {
             return awaitProduction(postmaster.get(), told, watch, archive, cancellation);
-        }
-    }
-
-    private void keepSegments() {
-        new BackfillFiles(installation).linkSegments();
-        try {
-            reloader.writeBeforePromotion();
-        } catch (IOException e) {
-            log.warn(
-                    "could not turn wal_recycle off before the promotion: {}; PostgreSQL may overwrite segments that the archive lacks",
-                    ErrorText.of(e));
         }
     }
 

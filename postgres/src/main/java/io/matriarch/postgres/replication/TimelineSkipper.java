@@ -1,11 +1,11 @@
 package io.matriarch.postgres.replication;
 
-import io.matriarch.postgres.archive.ArchiveBackfill;
-import io.matriarch.postgres.archive.BackfillFiles;
 import io.matriarch.postgres.archive.WalArchive;
+import io.matriarch.postgres.conf.ArchiveCommand;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.TimelinePlaceholders;
@@ -42,7 +42,7 @@ final class TimelineSkipper {
      */
     void skipUsed(int highestOfMembers, WalArchive.Patience patience, Cancellation cancellation) {
         Optional<String> command = RestoreCommand.of(installation.get().config());
-        boolean archives = ArchiveBackfill.isConfigured(installation.get().config());
+        boolean archives = ArchiveCommand.isUsed(installation.get().config().parameters());
         if (command.isEmpty() || archives) {
             placeholders.skipThrough(highestOfMembers);
         }
@@ -66,7 +66,7 @@ final class TimelineSkipper {
 
     private void holdArchiver() {
         try {
-            new BackfillFiles(installation).holdArchiver();
+            ArchiveHold.begin(installation.get());
             reloader.writeBeforePromotion();
         } catch (IOException e) {
             log.warn(

@@ -1,9 +1,7 @@
 package io.matriarch.postgres.rewind;
 
-import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionResult;
-import io.matriarch.postgres.archive.ReadyWal;
 import io.matriarch.postgres.conf.LastStart;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.os.Cancellation;
@@ -11,7 +9,6 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.NativeText;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerFiles;
@@ -39,20 +36,12 @@ public final class CrashRecoverer {
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
     private final Starter starter;
-    private final DcsCache dcs;
-    private final ReadyWal readyWal;
 
     public CrashRecoverer(
-            Supplier<Installation> installation,
-            PostmasterTracker tracker,
-            Starter starter,
-            DcsCache dcs,
-            ReadyWal readyWal) {
-        this.dcs = dcs;
+            Supplier<Installation> installation, PostmasterTracker tracker, Starter starter) {
         this.installation = installation;
         this.tracker = tracker;
         this.starter = starter;
-        this.readyWal = readyWal;
     }
 
     /**
@@ -87,10 +76,6 @@ public final class CrashRecoverer {
         }
         log.info("pg_controldata:");
         installation.get().control().forEach((name, value) -> log.info("  {}: {}", name, value));
-        // Without a leader, the election may be waiting for this recovery.
-        if (dcs.view().filter(ClusterView::isUnlocked).isEmpty()) {
-            readyWal.archive(cancellation);
-        }
         try {
             // The recovery's checkpoint would remove archived segments, which a rewind may need.
             List<Path> archived = archivedFiles();

@@ -14,7 +14,6 @@ import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
@@ -24,8 +23,6 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -55,7 +52,6 @@ public final class Rewinder {
 
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
-    private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final Stopper stopper;
     private final UnarchivedWal unarchived;
@@ -77,7 +73,6 @@ public final class Rewinder {
             StoppedSettings settings) {
         this.installation = installation;
         this.tracker = tracker;
-        this.memberFiles = memberFiles;
         this.files = files;
         this.stopper = stopper;
         this.unarchived = unarchived;
@@ -110,10 +105,7 @@ public final class Rewinder {
         }
         // pg_rewind fails if a file disappears that it has listed.
         archive.suspend(cancellation);
-        unarchived.suspend(cancellation);
-        if (!halfRewound.present()) {
-            unarchived.saveBeforeRewind(cancellation);
-        }
+        unarchived.beforeReplacement(cancellation);
         try {
             LeaderProbe probe = new LeaderProbe(installation.get().config(), leader);
             LeaderProbe.Readiness readiness = probe.readiness();
@@ -143,7 +135,7 @@ public final class Rewinder {
                 return unprepared.get();
             }
             boolean marked = halfRewound.present();
-            Commands.Result result = run(leader, readiness, cancellation);
+            Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
             log.info("pg_rewind exit code={}", result.code());
             log.info(" output={}", result.output().strip());
             if (result.ok()) {
@@ -166,18 +158,6 @@ public final class Rewinder {
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new ActionResult.Failed("could not run pg_rewind: " + ErrorText.of(e));
         }
-    }
-
-    /** pg_rewind deletes the files of {@link UnarchivedWal} that could not be set aside. */
-    private Commands.Result run(
-            Member leader, LeaderProbe.Readiness readiness, Cancellation cancellation)
-            throws IOException {
-        ExternalDirectories external = memberFiles.unfinished().external();
-        List<String> lost = new ArrayList<>(external.unarchivedSegments());
-        Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
-        lost.removeAll(external.unarchivedSegments());
-        external.reportArchiveGap(lost);
-        return result;
     }
 
     /**

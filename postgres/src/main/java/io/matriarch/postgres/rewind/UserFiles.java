@@ -1,10 +1,10 @@
 package io.matriarch.postgres.rewind;
 
+import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.server.SetAsideFiles;
-import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,14 +13,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +80,7 @@ final class UserFiles implements AutoCloseable {
         if (obstacle.isPresent()) {
             throw new ProtectedDirectory(obstacle.get());
         }
-        setUnarchivedWalAside();
+        setArchiveSlotAside();
         for (UserFile file : all) {
             if (file.attributes().isSymbolicLink() || file.isProtected()) {
                 replaceByCopy(file.path());
@@ -92,20 +90,17 @@ final class UserFiles implements AutoCloseable {
         }
     }
 
-    /** File by file, because pg_wal may be on another file system. */
-    private void setUnarchivedWalAside() {
-        Path directory = WalDirectory.path(data).resolve(WalDirectory.UNARCHIVED);
-        if (!Files.isDirectory(directory)) {
-            return;
-        }
-        try (Stream<Path> tree = Files.walk(directory)) {
-            for (Path file :
-                    tree.filter(Files::isRegularFile).sorted(Comparator.reverseOrder()).toList()) {
-                setAside.add(file);
+    /** pg_rewind deletes all slots. This one keeps the unarchived WAL that the source has too. */
+    private void setArchiveSlotAside() throws IOException {
+        Path slot = data.resolve("pg_replslot").resolve(ArchiveProgress.SLOT);
+        try {
+            if (Files.exists(slot.resolve("state"))) {
+                setAside.add(slot.resolve("state"));
             }
         } catch (IOException e) {
-            LOG.warn("could not protect \"{}\" from pg_rewind: {}", directory, ErrorText.of(e));
+            LOG.warn("could not protect \"{}\" from pg_rewind: {}", slot, ErrorText.of(e));
         }
+        FileTrees.delete(slot); // PostgreSQL does not start with an empty slot directory.
     }
 
     /**

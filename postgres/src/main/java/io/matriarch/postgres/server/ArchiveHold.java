@@ -1,5 +1,7 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.FileTrees;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -10,7 +12,7 @@ import java.nio.file.Path;
  */
 public final class ArchiveHold {
     /** In pg_wal. pg_rewind does not copy a directory with this prefix. */
-    public static final String DIRECTORY = "pgsql_tmp_matriarch_backfill";
+    private static final String DIRECTORY = "pgsql_tmp_matriarch_backfill";
 
     private static final String FILE = "pg_wal/" + DIRECTORY + "/unchecked";
 
@@ -23,11 +25,24 @@ public final class ArchiveHold {
 
     private ArchiveHold() {}
 
-    public static Path file(Installation installation) {
+    private static Path file(Installation installation) {
         return installation.dataPath().resolve(FILE);
     }
 
-    /** The directory with hard links to the segments of the former primary. */
+    public static void begin(Installation installation) throws IOException {
+        installation.files().createDirectory(file(installation).getParent());
+        installation.files().writeDurably(file(installation), "");
+    }
+
+    /** Does nothing if there is no hold. */
+    public static void release(Installation installation) throws IOException {
+        Files.deleteIfExists(file(installation));
+        if (!keepsSegments(installation)) {
+            FileTrees.delete(file(installation).getParent());
+        }
+    }
+
+    /** The hard links with which release 0.4.0 kept the segments of the former primary. */
     public static Path links(Installation installation) {
         return installation.dataPath().resolve("pg_wal/" + DIRECTORY + "/links");
     }

@@ -243,32 +243,8 @@ public final class ExternalDirectories {
     /** Deletes this member's files in the directories that the data directory links to. */
     void deleteLinked() throws IOException {
         claimUnowned();
-        reportArchiveGap(unarchivedSegments());
         for (ExternalDirectory directory : linked()) {
             directory.deleteOwnFiles();
-        }
-    }
-
-    /** The segments in {@link WalDirectory#UNARCHIVED} that are still not archived. */
-    public List<String> unarchivedSegments() throws IOException {
-        Path wal = WalDirectory.path(installation.get().dataPath());
-        List<String> segments = new ArrayList<>();
-        for (Path copy : new DataDirectory(wal.resolve(WalDirectory.UNARCHIVED)).entries()) {
-            String name = copy.getFileName().toString();
-            if (name.matches("\\p{XDigit}{24}.*") && !WalDirectory.isOriginalArchived(copy)) {
-                segments.add(name);
-            }
-        }
-        return segments.stream().sorted().toList();
-    }
-
-    /** Logs the loss of these {@link #unarchivedSegments}, if there are any. */
-    public void reportArchiveGap(List<String> segments) {
-        if (!segments.isEmpty()) {
-            log.error(
-                    "discarded WAL segments that were not archived: {}; the archive may have a gap,"
-                            + " so take a new backup",
-                    String.join(", ", segments));
         }
     }
 

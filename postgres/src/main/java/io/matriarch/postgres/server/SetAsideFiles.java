@@ -4,7 +4,6 @@ import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.NativeText;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -29,15 +28,6 @@ public final class SetAsideFiles {
         files = installation.files();
         data = installation.directory().realPath();
         kept = data.resolveSibling(data.getFileName() + ".files-during-rewind");
-    }
-
-    /** Fails if files of this size could not be moved out of that directory. */
-    public void requireRoom(Path directory, long bytes) throws IOException {
-        files.createDirectory(kept);
-        FileStore disk = Files.getFileStore(kept);
-        if (!disk.equals(Files.getFileStore(directory)) && disk.getUsableSpace() < 2 * bytes) {
-            throw new IOException("not enough free space in " + kept);
-        }
     }
 
     /** Moves a file or a symbolic link out of the data directory. */

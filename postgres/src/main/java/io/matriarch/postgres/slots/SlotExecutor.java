@@ -1,9 +1,12 @@
 package io.matriarch.postgres.slots;
 
+import io.matriarch.engine.model.ArchiveProgress;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.port.Fault;
+import io.matriarch.engine.replication.ReplicationSlot;
 import io.matriarch.engine.replication.SlotAction;
 import io.matriarch.engine.replication.SlotFacts;
 import io.matriarch.postgres.server.Installation;
@@ -164,6 +167,29 @@ public final class SlotExecutor {
             }
         } else if (action instanceof SlotAction.Report it) {
             report(it);
+        }
+    }
+
+    /** Creates, advances or drops the slot for the WAL archive. */
+    static void keepUnarchivedWal(
+            Connection sql, Optional<ReplicationSlot> slot, Optional<Lsn> from)
+            throws SQLException {
+        String name = ArchiveProgress.SLOT;
+        Optional<Lsn> position =
+                slot.filter(it -> !it.lost() && !it.restart().isZero())
+                        .map(ReplicationSlot::restart);
+        if (slot.isPresent() && (from.isEmpty() || position.isEmpty())) {
+            query(sql, DROP, name);
+            LOG.info(
+                    "Dropped replication slot '{}'{}",
+                    name,
+                    from.isEmpty() ? "" : ", which was invalidated");
+        }
+        if (from.isPresent() && position.isEmpty()) {
+            query(sql, CREATE_PHYSICAL, name, true);
+            LOG.info("Created replication slot '{}'", name);
+        } else if (from.isPresent() && from.get().after(position.get())) {
+            query(sql, ADVANCE, name, from.get());
         }
     }
 

@@ -1,9 +1,12 @@
 package io.matriarch.postgres.slots;
 
+import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotName;
+import io.matriarch.engine.replication.ReplicationSlot;
 import io.matriarch.engine.replication.SlotFacts;
 import io.matriarch.engine.replication.SlotPlan;
 import io.matriarch.engine.replication.SlotPlanner;
@@ -16,6 +19,7 @@ import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.spi.ErrorText;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -95,15 +99,8 @@ public final class SlotMaintenance {
         }
         settled = Optional.empty();
         warnOfSharedNames(view);
-        if (!running.equals(server)) {
-            close();
-            server = running;
-        }
         try {
-            if (connection.isEmpty()) {
-                connection = Optional.of(Sql.monitor(installation.get().login()));
-            }
-            Connection sql = connection.get();
+            Connection sql = connect();
             SlotFacts facts =
                     new SlotFacts(
                             System.nanoTime(),
@@ -126,13 +123,57 @@ public final class SlotMaintenance {
             if (primaryBranch.isPresent() && plan.actions().isEmpty() && facts.busy().isEmpty()) {
                 settled = Optional.of(inputs);
             }
-            if (Sql.usesWalSender(sql)) {
-                close();
-            }
+            release(sql);
         } catch (SQLException e) {
-            close();
-            throw new SQLException(SqlErrors.text(e) + "; " + SlotTroubles.advice(e), e);
+            throw failure(e);
         }
+    }
+
+    /** Decides how much WAL the member keeps for the archive. */
+    public interface Retention {
+        /**
+         * @param slot the position of the member's slot; zero if it has none
+         * @return the position to which that slot may advance; empty if the member needs none
+         */
+        Optional<Lsn> keepFrom(Connection sql, Lsn slot) throws IOException, SQLException;
+    }
+
+    /** Maintains the slot for the WAL archive. This needs no DCS. */
+    public void keepUnarchivedWal(Retention retention) throws IOException, SQLException {
+        try {
+            Connection sql = connect();
+            Optional<ReplicationSlot> slot =
+                    Optional.ofNullable(SlotQuery.list(sql).get(ArchiveProgress.SLOT));
+            Lsn position =
+                    slot.filter(it -> !it.lost()).map(ReplicationSlot::restart).orElse(Lsn.ZERO);
+            SlotExecutor.keepUnarchivedWal(sql, slot, retention.keepFrom(sql, position));
+            release(sql);
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+    }
+
+    private Connection connect() throws SQLException {
+        Optional<ServerProcess> running = tracker.postmaster();
+        if (!running.equals(server)) {
+            close();
+            server = running;
+        }
+        if (connection.isEmpty()) {
+            connection = Optional.of(Sql.monitor(installation.get().login()));
+        }
+        return connection.get();
+    }
+
+    private void release(Connection sql) throws SQLException {
+        if (Sql.usesWalSender(sql)) {
+            close();
+        }
+    }
+
+    private SQLException failure(SQLException cause) {
+        close();
+        return new SQLException(SqlErrors.text(cause) + "; " + SlotTroubles.advice(cause), cause);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.matriarch.postgres.wal;
 
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.replication.WalSegments;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -15,7 +16,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,9 +26,6 @@ public final class WalDirectory {
     private static final Pattern HISTORY = Pattern.compile("[0-7][0-9A-F]{7}\\.history");
     private static final int TIMELINE_DIGITS = 8;
 
-    /** The subdirectory with segments that a former primary has yet to archive. */
-    public static final String UNARCHIVED = "matriarch_unarchived";
-
     /** In a backup history file, this label tells the clone of a replica from a backup. */
     public static final String CLONE_LABEL = "Matriarch replica";
 
@@ -36,7 +33,6 @@ public final class WalDirectory {
     private static final int SYSTEM_ID = 24;
 
     private static final int SEGMENT_SIZE = 32;
-
     private static final int PAGE_SIZE = 36;
 
     private final Path dataDirectory;
@@ -118,6 +114,15 @@ public final class WalDirectory {
                 .isPresent();
     }
 
+    /** Like {@link #beginsAt}, and also false for a segment of another database system. */
+    public static boolean isSegmentOf(String systemId, Path segment, long position)
+            throws IOException {
+        return header(segment)
+                .filter(page -> page.getLong(WalReader.PAGE_ADDRESS) == position)
+                .filter(page -> Long.toUnsignedString(page.getLong(SYSTEM_ID)).equals(systemId))
+                .isPresent();
+    }
+
     /** Makes a temporary copy of a segment in its directory, with zeros from the offset on. */
     public static Path copyUpTo(Path segment, long offset) throws IOException {
         Path temporary = segment.resolveSibling("pgsql_tmp_matriarch_segment.tmp");
@@ -143,18 +148,6 @@ public final class WalDirectory {
     /** The archive status file of a WAL file; the suffix is {@code ready} or {@code done}. */
     public static Path status(Path file, String suffix) {
         return file.resolveSibling("archive_status").resolve(file.getFileName() + "." + suffix);
-    }
-
-    /**
-     * Whether PostgreSQL has archived the original of a copy in {@link #UNARCHIVED}. After a
-     * rewind, the status files are those of its source, and prove nothing. The copy's own {@code
-     * .ready} file is then not empty.
-     */
-    public static boolean isOriginalArchived(Path copy) throws IOException {
-        Path ready = status(copy, "ready");
-        Path original = copy.getParent().resolveSibling(copy.getFileName());
-        return Files.exists(status(original, "done"))
-                && (!Files.exists(ready) || Files.size(ready) == 0);
     }
 
     /** The path of {@code pg_wal}. */
@@ -231,10 +224,7 @@ public final class WalDirectory {
     }
 
     public static String segmentName(int timeline, long position, long segmentSize) {
-        long segment = position / segmentSize;
-        long perId = (1L << 32) / segmentSize;
-        return String.format(
-                Locale.ROOT, "%08X%08X%08X", timeline, segment / perId, segment % perId);
+        return WalSegments.name(timeline, position / segmentSize, segmentSize);
     }
 
     /** The position at which the segment with this name begins. */

@@ -8,10 +8,8 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
-import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
-import io.matriarch.postgres.server.ExternalDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +175,7 @@ class ExternalDirectoriesTest {
     }
 
     @Test
-    void aReinitializationDeletesOnlyWalAndReportsUnarchivedSegments() throws Exception {
+    void aReinitializationDeletesOnlyWal() throws Exception {
         a.mustRun(new PostgresAction.Bootstrap());
         copyWith("--waldir=" + wal);
         b.mustRun(cloneOfA());
@@ -186,36 +184,9 @@ class ExternalDirectoriesTest {
         Files.delete(dump);
 
         Files.writeString(wal.resolve("pgsql_tmp.matriarch_probe"), "");
-        assertReportsGap(b, reinitialize());
+        b.mustRun(reinitialize());
         assertWalOnItsDisk();
         assertThat(entries(wal.getParent())).containsExactly(wal);
-    }
-
-    @Test
-    void aRewindReportsUnarchivedSegmentsThatItCannotKeep() throws Exception {
-        Files.createFile(a.data().resolveSibling("data.files-during-rewind"));
-        a.mustRun(new PostgresAction.Bootstrap());
-        b.reopen();
-        b.mustRun(cloneOfA());
-        b.mustRun(new PostgresAction.Promote(0));
-        b.sql("CHECKPOINT");
-        a.sql("CREATE TABLE diverged ()");
-        assertReportsGap(a, new PostgresAction.Rewind(b.member(Role.PRIMARY)));
-    }
-
-    private static void assertReportsGap(Node node, PostgresAction action) throws Exception {
-        String segment = "0000000100000007000000A1";
-        Path kept = own(Files.createDirectory(node.data().resolve("pg_wal/matriarch_unarchived")));
-        Files.createFile(kept.resolve(segment));
-        try (LogLines log = new LogLines(ExternalDirectories.class)) {
-            node.mustRun(action);
-            assertThat(kept).doesNotExist();
-            assertThat(log.lines())
-                    .filteredOn(line -> line.startsWith("ERROR"))
-                    .singleElement()
-                    .asString()
-                    .contains(segment, "gap");
-        }
     }
 
     private static Path saved(Path directory) throws IOException {

@@ -9,6 +9,7 @@ import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
@@ -20,6 +21,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
@@ -170,9 +172,11 @@ class ShutdownBlockersTest {
         Files.delete(base.resolve("hang"));
         eventually()
                 .until(
-                        () ->
-                                Files.notExists(
-                                        primary.data().resolve("pg_wal/matriarch_unarchived")));
+                        () -> {
+                            primary.observe();
+                            new Cluster(standby).apply(primary, Map.of());
+                            return Files.notExists(primary.home.resolve("data.unarchived"));
+                        });
         assertThat(base.resolve(segment)).hasBinaryContent(content);
     }
 

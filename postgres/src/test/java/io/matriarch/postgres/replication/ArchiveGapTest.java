@@ -4,18 +4,15 @@ import static io.matriarch.postgres.Standbys.eventually;
 import static io.matriarch.postgres.Standbys.start;
 import static io.matriarch.postgres.Standbys.stop;
 import static io.matriarch.postgres.replication.ArchiveLab.awaitArchived;
-import static io.matriarch.postgres.replication.ArchiveLab.awaitChecked;
 import static io.matriarch.postgres.replication.ArchiveLab.commit;
-import static io.matriarch.postgres.replication.ArchiveLab.cycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.archive.ArchiveBackfill;
+import io.matriarch.postgres.archive.ArchiveOutbox;
 import io.matriarch.postgres.replication.ArchiveLab.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,14 +21,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A new primary reports what it cannot add to the archive. Its predecessor left three segments. */
+/**
+ * A new primary reports what it cannot add to the archive. Its predecessor left three segments, and
+ * published no progress.
+ */
 @Tag("real")
 @Tag("long")
 class ArchiveGapTest {
@@ -92,37 +91,25 @@ class ArchiveGapTest {
     }
 
     @Test
-    void writesAfterThePromotionOverwriteNoSegment() throws Exception {
-        promoteAndWrite();
+    void theOperatorDismissesAGap() throws Exception {
+        promoteWithoutTwoSegments();
+        Path dismissal = Files.createFile(Path.of(awaitGap(ArchiveGap.Cause.LOST).dismissFile()));
         awaitNoGap();
-        assertThat(segments).allSatisfy(name -> assertThat(archived(name)).exists());
-        eventually()
-                .until(
-                        () -> {
-                            cycle(next);
-                            return next.sql("SHOW wal_recycle").equals("on");
-                        });
-    }
-
-    /** The check of the archive has not begun yet. */
-    private void promoteAndWrite() throws Exception {
-        keepNoWal();
-        next.mustRun(new PostgresAction.Promote(1));
-        next.sql("CHECKPOINT");
-        for (int i = 0; i < 12; i++) {
-            commit(next, "would overwrite a recycled segment");
-        }
+        assertThat(dismissal).doesNotExist();
     }
 
     @Test
-    void anOverwrittenSegmentIsNotArchived() throws Exception {
-        next.sql("ALTER SYSTEM SET wal_recycle = on");
-        promoteAndWrite();
-        ArchiveGap gap = awaitGap(ArchiveGap.Cause.LOST);
-        assertThat(segments).allSatisfy(name -> assertThat(archived(name)).doesNotExist());
+    void theGapOutlastsAnotherFailover() throws Exception {
+        promoteWithoutTwoSegments();
+        awaitGap(ArchiveGap.Cause.LOST);
+        Node third = lab.standby("third", next);
+        commit(next, "e", third);
+        lab.awaitSlots(third);
+        stop(next, StopMode.IMMEDIATE);
+        third.mustRun(new PostgresAction.Promote(2));
 
-        Files.createFile(Path.of(gap.dismissFile()));
-        awaitNoGap();
+        assertThat(lab.awaitGap(third, ArchiveGap.Cause.LOST).detail())
+                .contains(segments.get(0) + " to " + segments.get(1));
     }
 
     /** A repository host of pgBackRest admits one archiver at a time. */
@@ -130,18 +117,16 @@ class ArchiveGapTest {
     void aLockThatIsSoonFreeIsNoFailure() throws Exception {
         next.parameters.put(
                 "archive_command",
-                "case %p in *backfill*) mkdir ../locked-%f && echo unable to acquire lock && exit 50;; esac; "
+                "case %p in *outgoing*) mkdir ../locked-%f && echo unable to acquire lock && exit 50;; esac; "
                         + next.parameters.get("archive_command"));
         next.reopen();
         stop(next, StopMode.FAST);
         start(next, Optional.empty());
         next.mustRun(new PostgresAction.Promote(1));
-        cycle(next);
 
-        eventually()
-                .failFast(() -> gap().isPresent())
-                .until(() -> Files.exists(archived(segments.get(2))));
+        lab.await(() -> gap().isPresent() || Files.exists(archived(segments.get(2))));
 
+        assertThat(gap()).isEmpty();
         assertThat(next.home.resolve("locked-" + segments.get(2))).exists();
         awaitNoGap();
     }
@@ -171,14 +156,8 @@ class ArchiveGapTest {
         next.recoveryConf = Map.of("restore_command", "false");
         next.reopen();
         next.mustRun(new PostgresAction.Promote(2));
-        try (LogLines log = new LogLines(ArchiveBackfill.class)) {
-            cycle(next);
-            eventually()
-                    .until(
-                            () ->
-                                    log.lines()
-                                            .toString()
-                                            .contains("does not find \"00000003.history\""));
+        try (LogLines log = new LogLines(ArchiveOutbox.class)) {
+            lab.await(() -> log.lines().toString().contains("does not find \"00000003.history\""));
         }
         assertThat(archived("00000002.history")).doesNotExist();
     }
@@ -192,28 +171,24 @@ class ArchiveGapTest {
     private void promoteWithoutTwoSegments() throws SQLException {
         keepNoWal();
         next.sql("CHECKPOINT");
+        lab.await(() -> ArchiveLab.slot(next).isPresent());
         next.mustRun(new PostgresAction.Promote(1));
     }
 
     private Path archived(String name) {
-        return base.resolve("archive").resolve(name);
+        return lab.archived(name);
     }
 
     private Optional<ArchiveGap> gap() {
-        CompletableFuture<ServerDiagnostics> diagnostics = new CompletableFuture<>();
-        next.postgres.diagnose(List.of(), diagnostics::complete);
-        return diagnostics.join().archiveGap();
+        return ArchiveLab.gap(next);
     }
 
     private ArchiveGap awaitGap(ArchiveGap.Cause cause) {
-        cycle(next);
-        ArchiveGap gap = eventually().until(this::gap, Optional::isPresent).orElseThrow();
-        assertThat(gap.cause()).as(gap.detail()).isEqualTo(cause);
-        return gap;
+        return lab.awaitGap(next, cause);
     }
 
     private void awaitNoGap() {
-        awaitChecked(next, 2);
-        eventually().until(this::gap, Optional::isEmpty);
+        lab.awaitChecked(next, 2);
+        lab.await(() -> gap().isEmpty());
     }
 }

@@ -3,18 +3,30 @@ package io.matriarch.postgres.replication;
 import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.ArchiveProgress;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.port.ArchiveGap;
+import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.postgres.Cluster;
+import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
+import io.matriarch.postgres.archive.ArchiveOutbox;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Real servers that share a WAL archive, which a test can make unwritable. */
@@ -61,7 +73,11 @@ final class ArchiveLab implements AutoCloseable {
             path_prefix = %s
             """;
 
+    static final int SEGMENT = 1 << 20;
+
     final Node first;
+    final Cluster cluster;
+    private final LogLines log = new LogLines(ArchiveOutbox.class);
     private final Path base;
     private final Tool tool;
     private final Consumer<Node> settings;
@@ -72,6 +88,7 @@ final class ArchiveLab implements AutoCloseable {
         this.tool = tool;
         this.settings = settings;
         this.first = node("first");
+        this.cluster = new Cluster(first);
     }
 
     /** Starts the first primary, and takes a base backup without WAL. */
@@ -166,25 +183,109 @@ final class ArchiveLab implements AutoCloseable {
                                                                 + ".done")));
     }
 
-    /** What the daemon of a leader does in an HA loop cycle. */
-    static void cycle(Node leader) {
-        new Cluster(leader).apply(leader, Map.of());
+    /** What the daemons do in an HA loop cycle. The primary on the newest timeline leads. */
+    void cycle() {
+        Map<Node, LocalState> running = new LinkedHashMap<>();
+        nodes.forEach(node -> running.put(node, node.observe()));
+        running.values().removeIf(state -> state.status().isEmpty());
+        running.entrySet().stream()
+                .filter(it -> it.getValue().takesWrites())
+                .max(Comparator.comparing(it -> it.getValue().status().orElseThrow().timeline()))
+                .ifPresentOrElse(
+                        it -> cluster.publishArchive(it.getKey(), it.getValue()),
+                        cluster::losesLeader);
+        running.keySet().forEach(node -> cluster.apply(node, Map.of()));
     }
 
-    static void awaitChecked(Node leader, int timeline) {
-        cycle(leader);
+    /** Runs cycles until the condition holds. */
+    void await(Callable<Boolean> condition) {
         eventually()
                 .until(
-                        () ->
-                                Files.exists(
-                                                leader.data()
-                                                        .resolve(
-                                                                "pg_wal/matriarch_archive_checked_"
-                                                                        + timeline))
-                                        && !Files.exists(
-                                                leader.data()
-                                                        .resolve(
-                                                                "pg_wal/pgsql_tmp_matriarch_backfill")));
+                        () -> {
+                            cycle();
+                            return condition.call();
+                        });
+    }
+
+    /** Waits until the leader publishes that the archive has all completed segments. */
+    void awaitComplete(Node leader) {
+        await(
+                () ->
+                        cluster.archive()
+                                .filter(it -> it.gap().isEmpty())
+                                .filter(
+                                        it ->
+                                                it.position().branch().timeline()
+                                                        == Standbys.status(leader).timeline())
+                                .filter(
+                                        it ->
+                                                Standbys.status(leader)
+                                                                .position()
+                                                                .minus(it.position().end())
+                                                        < SEGMENT)
+                                .isPresent());
+    }
+
+    /** Waits until these members have their slots at the published position, or later. */
+    void awaitSlots(Node... members) {
+        for (Node member : members) {
+            await(
+                    () ->
+                            slot(member)
+                                    .filter(
+                                            at ->
+                                                    cluster.archive()
+                                                            .filter(
+                                                                    it ->
+                                                                            !it.position()
+                                                                                    .end()
+                                                                                    .after(at))
+                                                            .isPresent())
+                                    .isPresent());
+        }
+    }
+
+    static Optional<Lsn> slot(Node node) {
+        return Optional.ofNullable(Standbys.status(node).slots().get(ArchiveProgress.SLOT));
+    }
+
+    /** Waits until a new primary has checked the history files too. */
+    void awaitChecked(Node leader, int timeline) {
+        await(
+                () ->
+                        log.lines()
+                                .toString()
+                                .contains(
+                                        "checked the WAL archive up to the start of timeline "
+                                                + timeline));
+        awaitComplete(leader);
+    }
+
+    /** Lets each of these standbys remove the WAL that it does not keep on purpose. */
+    static void removeOldWal(Node primary, Node... standbys) throws SQLException {
+        primary.sql("CHECKPOINT");
+        String replayed =
+                "SELECT pg_last_wal_replay_lsn() >= '%s'"
+                        .formatted(Standbys.status(primary).position());
+        for (Node standby : standbys) {
+            eventually().until(() -> "t".equals(standby.sql(replayed)));
+            standby.sql("CHECKPOINT");
+        }
+    }
+
+    Path archived(String name) {
+        return base.resolve("archive").resolve(name);
+    }
+
+    static Optional<ArchiveGap> gap(Node node) {
+        CompletableFuture<ServerDiagnostics> diagnostics = new CompletableFuture<>();
+        node.postgres.diagnose(List.of(), diagnostics::complete);
+        return diagnostics.join().archiveGap();
+    }
+
+    ArchiveGap awaitGap(Node leader, ArchiveGap.Cause cause) {
+        await(() -> gap(leader).filter(it -> it.cause() == cause).isPresent());
+        return gap(leader).orElseThrow();
     }
 
     static String rows(Node node) throws SQLException {
@@ -235,5 +336,6 @@ final class ArchiveLab implements AutoCloseable {
     @Override
     public void close() {
         nodes.forEach(Node::close);
+        log.close();
     }
 }

@@ -5,15 +5,14 @@ import static io.matriarch.postgres.Standbys.start;
 import static io.matriarch.postgres.Standbys.status;
 import static io.matriarch.postgres.Standbys.stop;
 import static io.matriarch.postgres.replication.ArchiveLab.awaitArchived;
-import static io.matriarch.postgres.replication.ArchiveLab.awaitChecked;
 import static io.matriarch.postgres.replication.ArchiveLab.commit;
-import static io.matriarch.postgres.replication.ArchiveLab.cycle;
 import static io.matriarch.postgres.replication.ArchiveLab.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
+import io.matriarch.postgres.Standbys;
 import io.matriarch.postgres.replication.ArchiveLab.Tool;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.nio.file.Files;
@@ -85,24 +84,23 @@ class ArchiveRecoveryTest {
     private Node recoverAfterLosingTwoPrimaries() throws Exception {
         Node second = lab.standby("second", lab.first);
         Node third = lab.standby("third", second);
+        lab.awaitSlots(second, third);
         lab.refuse(".");
         commit(lab.first, "a", second, third);
         stop(lab.first, StopMode.IMMEDIATE);
         second.mustRun(new PostgresAction.Promote(1));
         commit(second, "b");
-        String segment = commit(second, "c", third);
+        commit(second, "c", third);
         stop(second, StopMode.IMMEDIATE);
         third.sql("ALTER SYSTEM SET wal_keep_size = 0");
-        third.sql("ALTER SYSTEM SET wal_recycle = off");
         third.sql("SELECT pg_reload_conf()");
         third.mustRun(new PostgresAction.Promote(3));
-        cycle(third);
+        lab.cycle();
         third.sql("CHECKPOINT");
-        assertThat(third.data().resolve("pg_wal/" + segment)).doesNotExist();
 
         lab.acceptAll();
         commit(third, "d");
-        awaitChecked(third, 4);
+        lab.awaitChecked(third, 4);
         assertThat(lab.recover(third)).isEqualTo("a,b,c,d");
         return third;
     }
@@ -112,7 +110,7 @@ class ArchiveRecoveryTest {
     void historyFilesAreArchivedWithoutARestoreCommand() throws Exception {
         begin(Tool.PLAIN, node -> node.recoveryConf = Map.of());
         Node third = promoteTwiceInOneSegment();
-        eventually().until(() -> Files.exists(base.resolve("archive/00000002.history")));
+        lab.await(() -> Files.exists(lab.archived("00000002.history")));
         assertThat(lab.recover(third)).isEqualTo("a,b");
     }
 
@@ -146,10 +144,11 @@ class ArchiveRecoveryTest {
         second.mustRun(new PostgresAction.Promote(1));
         second.sql("INSERT INTO t VALUES ('b')");
         eventually().until(() -> rows(third).equals("a,b"));
+        String shortTimeline = second.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
         stop(second, StopMode.IMMEDIATE);
         lab.acceptAll();
         third.mustRun(new PostgresAction.Promote(2));
-        cycle(third);
+        lab.await(() -> Files.exists(third.data().resolve("pg_wal/" + shortTimeline)));
         return third;
     }
 
@@ -174,7 +173,7 @@ class ArchiveRecoveryTest {
         // A leader that was restored from a backup has no file for the abandoned timeline.
         Files.delete(HistoryFile.of(next.data(), 2));
         lab.refuse("00000002");
-        awaitChecked(next, 3);
+        lab.awaitChecked(next, 3);
         assertThat(HistoryFile.of(next.data(), 2)).exists();
         lab.acceptAll();
         assertThat(lab.recover(next)).isEqualTo("a,b");
@@ -194,20 +193,45 @@ class ArchiveRecoveryTest {
         stop(second, StopMode.FAST);
         lab.acceptAll();
         first.mustRun(new PostgresAction.Promote(2));
-        awaitChecked(first, 3);
+        lab.awaitChecked(first, 3);
 
         start(second, Optional.of(first));
-        eventually()
-                .until(() -> !Files.exists(second.data().resolve("pg_wal/matriarch_unarchived")));
         commit(first, "c", second);
         stop(first, StopMode.FAST);
         second.mustRun(new PostgresAction.Promote(3));
-        cycle(second);
-        awaitArchived(second, "00000002.history");
-        // After three failures, the archiver sleeps for a minute or until the next segment.
         commit(second, "d");
-        awaitChecked(second, 4);
+        lab.awaitChecked(second, 4);
         assertThat(lab.recover(second)).isEqualTo("a,b,c,d");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "PGBACKREST"})
+    @Tag("long")
+    void twoPromotionsFromOneSegmentDoNotBlockTheArchiver(Tool tool) throws Exception {
+        begin(tool, node -> {});
+        Node ahead = lab.standby("ahead", lab.first);
+        Node behind = lab.standby("behind", lab.first);
+        commit(lab.first, "a", ahead, behind);
+        stop(behind, StopMode.FAST);
+        lab.first.sql("INSERT INTO t VALUES ('lost')");
+        Standbys.awaitReceived(lab.first, ahead);
+        String partial = lab.first.sql("SELECT pg_walfile_name(pg_current_wal_lsn())") + ".partial";
+        stop(lab.first, StopMode.IMMEDIATE);
+        start(behind, Optional.empty());
+        ahead.mustRun(new PostgresAction.Promote(1));
+        awaitArchived(ahead, partial);
+        stop(ahead, StopMode.IMMEDIATE);
+
+        behind.mustRun(new PostgresAction.Promote(2));
+        lab.await(
+                () ->
+                        Files.notExists(
+                                behind.data()
+                                        .resolve("pg_wal/archive_status/" + partial + ".ready")));
+
+        commit(behind, "b");
+        lab.awaitChecked(behind, 3);
+        assertThat(lab.recover(behind)).isEqualTo("a,b");
     }
 
     /** pgBackRest's asynchronous mode goes on after a segment has failed. */
@@ -226,7 +250,7 @@ class ArchiveRecoveryTest {
         lab.shell("rm @/archive/archive/demo/*/*/" + skipped + "-*");
 
         next.mustRun(new PostgresAction.Promote(1));
-        ArchiveLab.awaitChecked(next, 2);
+        lab.awaitChecked(next, 2);
 
         assertThat(lab.recover(next)).startsWith("skipped,later");
     }

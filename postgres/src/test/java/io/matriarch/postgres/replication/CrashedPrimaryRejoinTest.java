@@ -105,13 +105,13 @@ class CrashedPrimaryRejoinTest {
                                         .as(former.serverLog())
                                         .isEqualTo(rows));
         assertThat(former.sql("SELECT status FROM pg_stat_wal_receiver")).isEqualTo("streaming");
-        eventually().until(() -> Files.notExists(wal(WalDirectory.UNARCHIVED)));
-        assertThat(base.resolve("archive").resolve(unmarked.getFileName())).exists();
+        lab.await(() -> Files.exists(lab.archived(unmarked.getFileName().toString())));
+        lab.await(() -> Files.notExists(former.home.resolve("data.unarchived")));
         assertThat(lab.recover(successor)).isEqualTo(rows);
     }
 
     @Test
-    void aReinitializationArchivesTheWalOfAFormerPrimaryFirst() throws Exception {
+    void aReinitializationKeepsTheUnarchivedWalOfAFormerPrimary() throws Exception {
         start(false);
         Node successor = lab.standby("successor", former);
         lab.refuse("^00000001");
@@ -127,7 +127,9 @@ class CrashedPrimaryRejoinTest {
                         successor.upstream(),
                         "reinitializing"));
 
-        assertThat(base.resolve("archive").resolve(segment)).exists();
+        Standbys.stop(successor, StopMode.IMMEDIATE);
+        lab.await(() -> Files.notExists(former.home.resolve("data.unarchived")));
+        assertThat(lab.archived(segment)).exists();
     }
 
     private void start(boolean restores) throws Exception {

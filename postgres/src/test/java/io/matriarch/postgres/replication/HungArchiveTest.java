@@ -5,9 +5,7 @@ import static io.matriarch.postgres.Standbys.start;
 import static io.matriarch.postgres.Standbys.status;
 import static io.matriarch.postgres.Standbys.stop;
 import static io.matriarch.postgres.replication.ArchiveLab.awaitArchived;
-import static io.matriarch.postgres.replication.ArchiveLab.awaitChecked;
 import static io.matriarch.postgres.replication.ArchiveLab.commit;
-import static io.matriarch.postgres.replication.ArchiveLab.cycle;
 import static io.matriarch.postgres.replication.ArchiveLab.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,8 +71,8 @@ class HungArchiveTest {
         commit(next, "c", other);
 
         repair();
-        awaitChecked(next, 2);
-        cycle(next);
+        lab.awaitChecked(next, 2);
+        lab.cycle();
         assertThat(lab.recover(next)).isEqualTo("a,b,c");
     }
 
@@ -134,10 +132,12 @@ class HungArchiveTest {
 
         // An archive that refuses connections also seems to lack the file.
         fault("exit 1");
-        cycle(next);
-        awaitGap(ArchiveGap.Cause.NOT_ARCHIVED);
+        lab.awaitGap(next, ArchiveGap.Cause.NOT_ARCHIVED);
+        // The archive must not return between a check and the upload that follows it.
+        lab.refuse(".");
         repair();
-        awaitGap(ArchiveGap.Cause.CONFLICT);
+        lab.awaitGap(next, ArchiveGap.Cause.CONFLICT);
+        lab.acceptAll();
         eventually()
                 .until(() -> !next.sql("SELECT failed_count FROM pg_stat_archiver").equals("0"));
         assertThat(archived).hasContent(foreign);
@@ -145,15 +145,13 @@ class HungArchiveTest {
 
     @Test
     @Tag("long")
-    void aRewindKeepsTheSegmentsThatOnlyTheFormerPrimaryHas() throws Exception {
-        setStallTimeout(lab.first);
+    void aRewindDoesNotWaitAndKeepsTheSegmentsThatOnlyTheFormerPrimaryHas() throws Exception {
         hang();
-        String segment = commit(lab.first, "b", next);
         next.mustRun(new PostgresAction.Follow(Optional.empty()));
         eventually().until(() -> !status(next).streaming());
         promote(ArchiveNeed.UNACKNOWLEDGED_COMMITS);
         next.sql("CHECKPOINT");
-        lab.first.sql("INSERT INTO t VALUES ('diverged')");
+        String segment = commit(lab.first, "diverged");
         stop(lab.first, StopMode.KILL);
 
         lab.first.mustRun(new PostgresAction.CrashRecovery());
@@ -163,7 +161,8 @@ class HungArchiveTest {
         stop(next, StopMode.IMMEDIATE);
 
         repair();
-        eventually().until(() -> Files.exists(base.resolve("archive").resolve(segment)));
+        lab.await(() -> Files.notExists(lab.first.home.resolve("data.unarchived")));
+        assertThat(lab.archived(segment)).exists();
     }
 
     @Test
@@ -207,13 +206,6 @@ class HungArchiveTest {
     private void promote(ArchiveNeed need) throws Exception {
         assertThat(next.begin(new PostgresAction.Promote(1, need)).get(50, TimeUnit.SECONDS))
                 .isEqualTo(new ActionResult.Succeeded());
-    }
-
-    private void awaitGap(ArchiveGap.Cause cause) {
-        eventually()
-                .until(
-                        () -> diagnose().archiveGap().map(ArchiveGap::cause),
-                        Optional.of(cause)::equals);
     }
 
     private Optional<String> awaitedFile() {

@@ -4,6 +4,7 @@ import static io.matriarch.engine.model.ProblemCode.DISK_NEARLY_FULL;
 import static io.matriarch.engine.model.ProblemCode.SLOT_RETAINS_WAL;
 
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HeldWal;
 import io.matriarch.engine.model.Lsn;
@@ -105,6 +106,11 @@ final class DiskChecks {
     }
 
     private Finding withSlotRemedy(Finding finding, String slot) {
+        if (slot.equals(ArchiveProgress.SLOT)) {
+            return finding.withRemedy(
+                    "repair the WAL archive or archive_command; slot %s keeps the WAL that is not archived yet"
+                            .formatted(slot));
+        }
         Optional<ClusterView> view = s.lastView();
         boolean ofMember =
                 view.stream()

@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.rules;
 import io.matriarch.engine.decide.state.Answers;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
@@ -169,6 +170,7 @@ public final class CrashChoices {
         Set<String> missing = new TreeSet<>(facts.physicalSlots());
         missing.removeAll(report.physicalSlots().orElseThrow());
         slotsOfMembers().forEach(missing::remove);
+        missing.remove(ArchiveProgress.SLOT); // This member keeps that WAL too.
         facts.logicalSlots().stream()
                 .filter(name -> !report.logicalSlots().orElse(Set.of()).contains(name))
                 .forEach(missing::add);

@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Lsn;
@@ -48,7 +49,12 @@ public record LeaderStatus(
                         currentSite(s),
                         SlotRules.current(s),
                         Maintenance.unfencedInStatus(s),
-                        CrashReleases.published(s).filter(any -> !s.primary())));
+                        CrashReleases.published(s).filter(any -> !s.primary()),
+                        archive(s)));
+    }
+
+    private static Optional<ArchiveProgress> archive(Situation s) {
+        return s.local().archive().after(s.lastView().flatMap(view -> view.status().archive()));
     }
 
     /** The positions of the leader's slots, and of the slot that the others keep for it. */

@@ -200,7 +200,8 @@ class OutageEstimatorTest {
                 new WalReceiverTimes(
                         Optional.of(wall(lastWal)), disconnected.map(OutageEstimatorTest::wall)),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                local.archive());
     }
 
     private ClusterView view(int at) {

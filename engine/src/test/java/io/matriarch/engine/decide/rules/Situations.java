@@ -1247,6 +1247,7 @@ public final class Situations {
                         leader.or(() -> formerLeader).map(placements::get).flatMap(Placement::site),
                         logicalSlots,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()),
                 failsafe,
                 snapshot());

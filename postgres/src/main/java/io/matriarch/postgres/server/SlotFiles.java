@@ -1,7 +1,7 @@
-package io.matriarch.postgres.monitor;
+package io.matriarch.postgres.server;
 
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PostgresFeature;
-import io.matriarch.postgres.server.DataDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The names of the persistent replication slots in pg_replslot that are not invalidated. */
-record SlotFiles(Set<String> physical, Set<String> logical) {
+public record SlotFiles(Set<String> physical, Set<String> logical) {
     // Offsets in ReplicationSlotOnDisk
     private static final int DATABASE = 80;
     private static final int PERSISTENCY = 84;
@@ -23,7 +23,7 @@ record SlotFiles(Set<String> physical, Set<String> logical) {
     private static final int INVALIDATED = 104;
     private static final int LENGTH = 112;
 
-    static SlotFiles read(Path dataDirectory, int major) throws IOException {
+    public static SlotFiles read(Path dataDirectory, int major) throws IOException {
         SlotFiles slots = new SlotFiles(new HashSet<>(), new HashSet<>());
         try {
             for (Path slot : new DataDirectory(dataDirectory.resolve("pg_replslot")).entries()) {
@@ -39,6 +39,15 @@ record SlotFiles(Set<String> physical, Set<String> logical) {
             throw e.getCause();
         }
         return slots;
+    }
+
+    /** Where the WAL begins that a stopped server keeps for this slot, if it keeps any. */
+    public static Optional<Lsn> position(Installation installation, String name)
+            throws IOException {
+        return state(installation.dataPath().resolve("pg_replslot").resolve(name))
+                .filter(it -> !isInvalidated(it, installation.directory().major()))
+                .map(it -> new Lsn(it.getLong(RESTART_LSN)))
+                .filter(it -> !it.isZero());
     }
 
     private static boolean isInvalidated(ByteBuffer state, int major) {

@@ -1,41 +1,40 @@
 package io.matriarch.postgres.archive;
 
-import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.FileTrees;
+import io.matriarch.postgres.os.NativeText;
 import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.Installation;
-import io.matriarch.postgres.server.LifecycleView;
-import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The WAL archive, as the primary sees it during one attempt to complete it.
- *
- * <p>The daemon runs {@code archive_command} itself. A {@code .ready} file would block PostgreSQL's
- * archiver for ever if the former primary archived the same file first.
+ * The WAL archive during one attempt to complete it. After a cancellation, or a stop or promotion
+ * of the server, each call fails, so that a cancelled read does not count as a missing file.
  */
-final class BackfillArchive {
+final class ArchiveSession implements AutoCloseable {
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
     private static final Duration LOCK_PAUSE = Duration.ofMillis(250);
     private static final int LOCK_ATTEMPTS = 40;
 
     private final Supplier<Installation> installation;
-    private final PostmasterTracker tracker;
-    private final LifecycleView lifecycle;
-    private final BackfillFiles files;
     private final String archiveCommand;
     private final Optional<String> restoreCommand;
     private final Cancellation cancellation;
+    private final BooleanSupplier serverRuns;
     private final WalArchive archive;
+
+    /** Has the one file that is being archived. pg_rewind copies no directory with this prefix. */
+    private final Path outgoing;
 
     /** A missing file could not be archived. */
     static final class NotArchivedException extends IOException {
@@ -46,99 +45,111 @@ final class BackfillArchive {
         }
     }
 
-    BackfillArchive(
+    ArchiveSession(
             Supplier<Installation> installation,
-            PostmasterTracker tracker,
-            LifecycleView lifecycle,
             String archiveCommand,
-            Cancellation cancellation) {
+            Cancellation cancellation,
+            BooleanSupplier serverRuns) {
+        this.serverRuns = serverRuns;
         this.installation = installation;
-        this.tracker = tracker;
-        this.lifecycle = lifecycle;
-        this.files = new BackfillFiles(installation);
         this.archiveCommand = archiveCommand.replace(ArchiveHold.PREFIX, "");
         this.restoreCommand = RestoreCommand.of(installation.get().config());
         this.cancellation = cancellation;
-        this.archive = new WalArchive(installation, "primary");
-    }
-
-    /** pgBackRest's asynchronous mode goes on with its whole backlog after a segment has failed. */
-    boolean skipsFailedSegments() {
-        return archiveCommand.contains("archive-push");
+        this.archive = new WalArchive(installation, "outbox");
+        this.outgoing =
+                WalDirectory.path(installation.get().dataPath())
+                        .resolve("pgsql_tmp_matriarch_outgoing");
     }
 
     boolean isReadable() {
         return restoreCommand.isPresent();
     }
 
+    boolean isWritable() {
+        return !archiveCommand.isBlank();
+    }
+
     Optional<String> history(int timeline) throws IOException {
-        Optional<String> text =
-                archive.history(restoreCommand.orElseThrow(), timeline, cancellation);
-        requirePrimary();
-        return text;
+        return checked(archive.history(restoreCommand.orElseThrow(), timeline, cancellation));
     }
 
     /** Like {@link #history}, but fails if a missing file may be an unreachable archive. */
     Optional<String> confirmedHistory(int timeline) throws IOException {
-        Optional<String> text =
+        return checked(
                 archive.confirmingAbsence()
-                        .history(restoreCommand.orElseThrow(), timeline, cancellation);
-        requirePrimary();
-        return text;
+                        .history(restoreCommand.orElseThrow(), timeline, cancellation));
     }
 
-    /** A segment of another size counts as missing: the former primary died while it wrote it. */
+    /**
+     * False if the archive cannot be read. A segment of another size counts as missing: a member
+     * died while it wrote it.
+     */
     boolean hasSegment(String name, long size) throws IOException {
-        Optional<Long> found =
-                archive.read(
-                        restoreCommand.orElseThrow(),
-                        name,
-                        Files::size,
-                        COMMAND_LIMIT,
-                        cancellation);
-        requirePrimary();
-        return found.equals(Optional.of(size));
+        return isReadable()
+                && checked(
+                                archive.read(
+                                        restoreCommand.get(),
+                                        name,
+                                        Files::size,
+                                        COMMAND_LIMIT,
+                                        cancellation))
+                        .equals(Optional.of(size));
     }
 
-    /** Whether PostgreSQL's archiver has yet to archive the file. */
-    boolean isQueued(String name) {
-        return Files.exists(WalDirectory.status(files.wal().resolve(name), "ready"));
+    boolean hasCopyOf(Path file) throws IOException {
+        return checked(archive.hasCopyOf(file, COMMAND_LIMIT, cancellation));
     }
 
-    /** Takes a file out of the archiver's queue if another member has archived it meanwhile. */
-    void dequeueIfArchived(String name) throws IOException {
-        Path file = files.wal().resolve(name);
-        if (isQueued(name) && archive.hasCopyOf(file, COMMAND_LIMIT, cancellation)) {
-            dequeue(name);
+    private <T> T checked(T result) throws IOException {
+        requireServer();
+        return result;
+    }
+
+    private void requireServer() throws IOException {
+        if (!serverRuns.getAsBoolean()) {
+            cancellation.cancel();
         }
+        cancellation.check();
     }
 
-    /** Takes a file that is in the archive out of the archiver's queue. */
-    void dequeue(String name) throws IOException {
-        archive.markArchived(files.wal().resolve(name));
+    /** The path at which {@link #push} expects a file of this name. */
+    Path outgoing(String name) throws IOException {
+        installation.get().files().createDirectory(outgoing);
+        installation.get().files().createDirectory(outgoing.resolve("archive_status"));
+        return outgoing.resolve(name);
     }
 
-    /** Archives a copy in {@link BackfillFiles#outgoing}, and deletes it. */
+    /** Copies a file to its {@link #outgoing} path, where PostgreSQL cannot overwrite it. */
+    Path prepare(Path file) throws IOException {
+        return Files.copy(
+                file,
+                outgoing(file.getFileName().toString()),
+                StandardCopyOption.REPLACE_EXISTING,
+                StandardCopyOption.COPY_ATTRIBUTES);
+    }
+
+    /** Archives a file at its {@link #outgoing} path, and deletes it. */
     void push(Path copy) throws IOException {
         String name = copy.getFileName().toString();
         // In asynchronous mode, pgBackRest reads the status files next to the copy.
         Path ready = WalDirectory.status(copy, "ready");
         try {
-            requirePrimary();
-            if (archiveCommand.isBlank()) {
+            requireServer();
+            if (!isWritable()) {
                 throw new NotArchivedException(
                         name,
                         "archive_command is not set, and the daemon cannot use an archive_library");
             }
+            String command = NativeText.requireIntact("archive_command", archiveCommand);
             installation.get().files().write(ready, "");
             Commands.Result result;
             int attempts = 0;
             do {
-                result = archive.push(archiveCommand, copy, COMMAND_LIMIT, cancellation);
+                result = archive.push(command, copy, COMMAND_LIMIT, cancellation);
             } while (isLockedOut(result)
                     && ++attempts < LOCK_ATTEMPTS
                     && cancellation.pause(LOCK_PAUSE));
-            if (!result.ok()) {
+            if (!checked(result).ok()) {
                 throw new NotArchivedException(name, describe(result));
             }
         } finally {
@@ -161,13 +172,8 @@ final class BackfillArchive {
                 + (result.output().isBlank() ? "" : ": " + result.lastLine());
     }
 
-    /** A cancelled read must not count as a missing file. */
-    private void requirePrimary() throws IOException {
-        if (cancellation.cancelled()
-                || lifecycle.role() != Role.PRIMARY
-                || tracker.lastSeen().isEmpty()) {
-            cancellation.cancel();
-            throw new InterruptedIOException("PostgreSQL no longer runs as a primary");
-        }
+    @Override
+    public void close() throws IOException {
+        FileTrees.delete(outgoing);
     }
 }
