@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A restore to the end succeeds only with all commits, unless the operator accepts their loss. */
 @Tag("long")
@@ -59,6 +65,42 @@ class EndOfArchiveTest {
         assertThat(lab.restore("--to-end", "--promote").succeed())
                 .contains("after the WAL replay has begun WILL BE LOST");
         assertThat(leader.value(ORDERS)).isEqualTo("1001");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void doesNotTakeALongGapForTheEnd(LabBackupTool tool) throws Exception {
+        Node node = lab.start(tool, 15, 1);
+        // The restart begins a timeline that no backup has.
+        node.stop();
+        node.start();
+        cluster.awaitPrimary(cluster.nodes());
+        lab.archive(node);
+        List<String> gap = new ArrayList<>();
+        for (int segment = 0; segment < 10; segment++) {
+            gap.add(lab.archive(node));
+        }
+        node.execute("insert into orders values (1001)");
+        lab.archive(node);
+        if (tool == LabBackupTool.BARMAN) {
+            lab.on(node, "barman archive-wal demo");
+        }
+        lab.loseAllNodes();
+        for (String name : gap) {
+            lab.members.shell(
+                    "mkdir -p pgbackrest; find backup barman pgbackrest -name '"
+                            + name
+                            + "*' -delete");
+        }
+        lab.startEmptyMembers();
+
+        String output = lab.restore("--to-end", "--promote").fail();
+
+        assertThat(output).contains(gap.getFirst() + " is missing", "although the archive has");
+        Matcher offer = Pattern.compile("--to-lsn \\S+ --exclusive").matcher(output);
+        assertThat(offer.find()).as(output).isTrue();
+        lab.restore((offer.group() + " --promote").split(" ")).succeed();
+        assertThat(node.value(ORDERS)).isEqualTo("1000");
     }
 
     @Test

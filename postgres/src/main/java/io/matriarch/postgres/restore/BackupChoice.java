@@ -65,6 +65,13 @@ final class BackupChoice {
             checkUpgradeAfter(source.backup().get()).ifPresent(notes);
             source.backup().get().damageNote().ifPresent(notes);
         }
+        if (labels.isEmpty()
+                && target.kind() == RestoreTarget.Kind.END
+                && view.leader().filter(view::isInService).isEmpty()) {
+            notes.accept(
+                    "restore.command cannot list the WAL archive, so a gap of more than %d files can look like its end."
+                            .formatted(ArchiveEnd.NEAR));
+        }
         for (String name : tool.unreadableRepositories()) {
             notes.accept("Could not read " + name + ", which may have newer backups and WAL.");
         }

@@ -79,6 +79,16 @@ interface BackupTool {
     /** Reads a history file from the archive that has this backup. It needs no data directory. */
     Optional<String> history(Optional<Backup> backup, int timeline) throws IOException;
 
+    /**
+     * The newest archived WAL segment of each timeline. Empty if the backup tool cannot list them.
+     *
+     * @param firstTimeline earlier ones may be left out
+     */
+    default Optional<List<String>> newestSegments(String systemId, int firstTimeline)
+            throws IOException {
+        return Optional.empty();
+    }
+
     static BackupTool of(RestoreConfig config, ProgramRunner programs) {
         String name = config.name().orElse(programs.installation().get().setup().scope());
         return switch (config.tool()) {

@@ -7,6 +7,8 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.ProgramRunner;
+import io.matriarch.postgres.wal.WalDirectory;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Calls Barman, on this node or through ssh. */
 record Barman(RestoreConfig config, String server, ProgramRunner programs) implements BackupTool {
+    private static final Logger log = LoggerFactory.getLogger(Barman.class);
     private static final int VERSIONS_PER_MAJOR = 10_000;
 
     private Fields query(String... arguments) throws IOException {
@@ -107,6 +112,35 @@ record Barman(RestoreConfig config, String server, ProgramRunner programs) imple
     @Override
     public String restoreCommand(Path data) {
         return walCommand();
+    }
+
+    /**
+     * {@code list-files} leaves out the timelines after that of a backup. {@code diagnose} has
+     * them, but it also connects to each of Barman's servers, so it can fail for unrelated reasons.
+     */
+    @Override
+    public Optional<List<String>> newestSegments(String systemId, int firstTimeline)
+            throws IOException {
+        try {
+            String output =
+                    programs.attempt(BackupTool.words(config, List.of("diagnose"))).output();
+            Fields newest =
+                    new Fields(Json.object(output))
+                            .child("servers")
+                            .child(server)
+                            .child("wals")
+                            .child("last_archived_wal_per_timeline");
+            return Optional.of(
+                            newest.values().keySet().stream()
+                                    .map(timeline -> newest.child(timeline).required("name"))
+                                    .filter(WalDirectory::isSegment)
+                                    .toList())
+                    .filter(segments -> !segments.isEmpty());
+        } catch (IOException | IllegalArgumentException e) {
+            programs.cancellation().check();
+            log.warn("could not list the WAL archive with barman diagnose: {}", ErrorText.of(e));
+            return Optional.empty();
+        }
     }
 
     private String walCommand() {

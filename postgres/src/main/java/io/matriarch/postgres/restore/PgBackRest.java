@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -154,15 +155,16 @@ final class PgBackRest implements BackupTool {
     private List<String> directoryOf(Fields backup) throws IOException {
         int repository = backup.child("database").integer("repo-key");
         if (!directories.containsKey(repository)) {
-            List<String> words =
-                    words(
-                            "repo-ls",
-                            "--log-level-console=error",
-                            "--repo=" + repository,
-                            "backup/" + stanza);
-            directories.put(repository, programs.query(words).lines().toList());
+            directories.put(repository, list(repository, "backup/" + stanza));
         }
         return directories.get(repository);
+    }
+
+    private List<String> list(int repository, String path) throws IOException {
+        return programs.query(
+                        words("repo-ls", "--log-level-console=error", "--repo=" + repository, path))
+                .lines()
+                .toList();
     }
 
     private Backup read(Fields info, String label) throws IOException {
@@ -244,7 +246,6 @@ final class PgBackRest implements BackupTool {
     }
 
     private Optional<String> historyIn(Fields database, int timeline) throws IOException {
-        String archive = database.required("version") + "-" + database.integer("id");
         ProgramRunner.Output file =
                 programs.attempt(
                         words(
@@ -252,8 +253,7 @@ final class PgBackRest implements BackupTool {
                                 "--ignore-missing",
                                 "--log-level-console=error",
                                 "--repo=" + database.integer("repo-key"),
-                                "archive/%s/%s/%s"
-                                        .formatted(stanza, archive, HistoryFile.name(timeline))));
+                                archiveOf(database) + "/" + HistoryFile.name(timeline)));
         if (file.result().code() > 1) {
             throw ProgramRunner.failure(
                     "pgbackrest repo-get",
@@ -261,6 +261,48 @@ final class PgBackRest implements BackupTool {
                     file.output() + file.result().output());
         }
         return Optional.of(file.output()).filter(any -> file.result().ok());
+    }
+
+    private String archiveOf(Fields database) {
+        return "archive/%s/%s-%d"
+                .formatted(stanza, database.required("version"), database.integer("id"));
+    }
+
+    /** The output of {@code info} has only the newest segment of the highest timeline. */
+    @Override
+    public Optional<List<String>> newestSegments(String systemId, int firstTimeline)
+            throws IOException {
+        List<String> newest = new ArrayList<>();
+        boolean listed = false;
+        for (Fields database : overview().children("db")) {
+            if (database.text("system-id").equals(Optional.of(systemId))) {
+                newest.addAll(newestSegmentsIn(database, firstTimeline));
+                listed = true;
+            }
+        }
+        return listed ? Optional.of(newest) : Optional.empty();
+    }
+
+    /** A directory has the segments whose names begin with its own, each with a checksum. */
+    private Collection<String> newestSegmentsIn(Fields database, int firstTimeline)
+            throws IOException {
+        int repository = database.integer("repo-key");
+        Map<Integer, String> newest = new HashMap<>();
+        for (String directory :
+                list(repository, archiveOf(database)).stream()
+                        .filter(name -> name.matches("[0-9A-F]{16}"))
+                        .sorted(Comparator.reverseOrder())
+                        .toList()) {
+            int timeline = WalDirectory.timelineOf(directory);
+            if (timeline >= firstTimeline && !newest.containsKey(timeline)) {
+                list(repository, archiveOf(database) + "/" + directory).stream()
+                        .map(file -> file.split("-")[0])
+                        .filter(WalDirectory::isSegment)
+                        .max(Comparator.naturalOrder())
+                        .ifPresent(segment -> newest.put(timeline, segment));
+            }
+        }
+        return newest.values();
     }
 
     @Override

@@ -122,11 +122,12 @@ record PointInTimeRecovery(
                         && FileTree.entries(directory().aside(DataSet.PREVIOUS)).isEmpty()
                         && cluster.read().isUnlocked();
         DataSwitch.allowTablespaceChanges(server.data(), alone);
+        int timeline = RestoredCopy.require(directory()).timeline();
         return new WalReplay(
                 server,
                 archive(),
-                warnings,
-                RestoredCopy.require(directory()).timeline(),
+                new ArchiveEnd(server, backups.tool(), archive(), timeline, warnings),
+                timeline,
                 backups.disks());
     }
 

@@ -6,7 +6,6 @@ import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.sql.SqlErrors;
-import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,15 +22,10 @@ import java.util.Optional;
 record WalReplay(
         SideServer server,
         ArchiveProbe archive,
-        List<String> warnings,
+        ArchiveEnd archiveEnd,
         int timeline,
         DiskWatch disks) {
     private static final Duration POLL = Duration.ofMillis(100);
-
-    /**
-     * So many segments are tried after a missing one, to tell a gap from the end of the archive.
-     */
-    private static final int LOOK_AHEAD = 8;
 
     private static final String STATUS =
             """
@@ -159,7 +152,7 @@ record WalReplay(
             server.replayLocalWal();
             return end;
         }
-        if (!isEndOfArchive(requests, end.isPresent())) {
+        if (!archiveEnd.isReached(requests, end)) {
             return Optional.empty();
         }
         if (target.kind() != RestoreTarget.Kind.END) {
@@ -189,58 +182,6 @@ record WalReplay(
                     target.time().map(time -> IsoTime.text(time, ' ')).orElse(target.value()));
         }
         return server.start(recovery);
-    }
-
-    /**
-     * False if the missing segment has arrived. Fails for a gap, and if the archive cannot be read.
-     */
-    private boolean isEndOfArchive(WalRequests requests, boolean consistent) throws IOException {
-        String needed = requests.missing().or(requests::found).orElseThrow();
-        Optional<String> absence = archive.absence(server.data(), needed);
-        if (requests.missing().isPresent() && absence.isEmpty()) {
-            return false;
-        }
-        String problem =
-                "WAL file "
-                        + needed
-                        + (absence.isEmpty() ? " is damaged" : " is missing from the archive")
-                        + absence.filter(text -> !text.isEmpty())
-                                .map(text -> " (" + text + ")")
-                                .orElse("");
-        if (!consistent) {
-            throw new IOException(problem + ", and the backup is not usable without it");
-        }
-        WalDirectory wal = WalDirectory.read(server.data());
-        WalDirectory.Timeline branch = WalDirectory.timeline(server.data(), timeline);
-        long start = wal.startOf(needed);
-        for (int ahead = 1; ahead <= LOOK_AHEAD; ahead++) {
-            String later =
-                    wal.segmentName(
-                            branch,
-                            Math.max(
-                                    start + (long) ahead * wal.segmentSize(),
-                                    ahead == LOOK_AHEAD ? branch.begin().bytes() : 0));
-            if (archive.absence(server.data(), later).isEmpty()) {
-                // A live primary may have archived both files just now.
-                if (absence.isPresent() && archive.absence(server.data(), needed).isEmpty()) {
-                    return false;
-                }
-                throw new IOException(
-                        "%s, although the archive has %s; choose a target before LSN %s, or a backup after it"
-                                .formatted(problem, later, new Lsn(start)));
-            }
-        }
-        if (requests.found().isEmpty()
-                || archive.absence(server.data(), requests.found().get()).isPresent()) {
-            throw new IOException("could not read the WAL archive: " + problem);
-        }
-        warnings.add(
-                absence.isPresent()
-                        ? "The archive ends with WAL file " + requests.found().get() + "."
-                        : "The archive ends within WAL file "
-                                + needed
-                                + ", which is incomplete or damaged.");
-        return true;
     }
 
     private static IOException notReached(RestoreTarget target, ReplayPosition end) {
