@@ -57,7 +57,14 @@ record MemberCommits(Path data) {
                 + commits.count()
                 + (commits.count() == 1 ? " transaction" : " transactions")
                 + commits.first()
-                        .map(first -> " from " + first + " to " + commits.last().orElseThrow())
+                        .map(
+                                first ->
+                                        commits.count() == 1
+                                                ? " at " + first
+                                                : " from "
+                                                        + first
+                                                        + " to "
+                                                        + commits.last().orElseThrow())
                         .orElse("");
     }
 }
