@@ -227,7 +227,12 @@ backup_expire() {
     exec 9<&-
     limit=3600
     use_without_installing "$1"
-    tool expire
+    # From version 2.60 on, a damaged page in the oldest remaining backup would keep the repository full.
+    if pgbackrest help expire | grep -q -e --checksum-page-error; then
+        tool --no-checksum-page-error expire
+    else
+        tool expire
+    fi
 }
 
 # Other calls need not wait for a backup, and it need not wait after earlier failures.

@@ -47,8 +47,15 @@ record Backup(
     Optional<String> damageNote() {
         return damagedFiles.map(
                 files ->
-                        "Backup %s has invalid page checksums in %d files; --backup chooses an earlier one."
-                                .formatted(label, files.size()));
+                        "Backup %s has invalid page checksums in %s. Those pages are restored as they are; --backup chooses an earlier backup."
+                                .formatted(label, summary(files)));
+    }
+
+    private static String summary(List<String> files) {
+        if (files.size() == 1) {
+            return files.getFirst();
+        }
+        return files.size() + " files" + (files.isEmpty() ? "" : ", such as " + files.getFirst());
     }
 
     boolean isAfterTimeOf(RestoreTarget target) {

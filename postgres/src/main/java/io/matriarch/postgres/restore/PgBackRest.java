@@ -35,6 +35,13 @@ final class PgBackRest implements BackupTool {
                     "--reset-recovery-option",
                     "--archive-mode=preserve");
 
+    /**
+     * From version 2.60 on, a damaged page fails the restore. Earlier versions reject this option
+     * on the command line, but only warn about it in the environment.
+     */
+    private static final Map<String, String> ACCEPT_DAMAGE =
+            Map.of("PGBACKREST_CHECKSUM_PAGE_ERROR", "n");
+
     private final RestoreConfig config;
     private final String stanza;
     private final ProgramRunner programs;
@@ -214,7 +221,10 @@ final class PgBackRest implements BackupTool {
             words.add("--reset-tablespace-map");
         }
         words.addAll(config.options());
-        programs.run(words, Map.of(), watch);
+        programs.run(
+                words,
+                job.backup().get().damagedFiles().isPresent() ? ACCEPT_DAMAGE : Map.of(),
+                watch);
     }
 
     /** The asynchronous mode would share its spool directory with the member's own server. */

@@ -1,0 +1,55 @@
+package io.matriarch.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.election.Node;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** From version 2.60 on, pgBackRest refuses a damaged page unless it is told otherwise. */
+@Tag("long")
+class DamagedPageTest {
+    @RegisterExtension final RestoreLab lab = new RestoreLab();
+
+    @Test
+    void preventsNeitherARestoreNorAnExpiry() throws Exception {
+        Node node = lab.start(LabBackupTool.PGBACKREST, 15, 1);
+        node.stop();
+        lab.on(
+                node,
+                "pg_controldata node1 | grep -q 'checksum version: *1' || pg_checksums --enable --no-sync node1");
+        node.start();
+        lab.cluster.awaitPrimary(lab.cluster.nodes());
+        node.execute(
+                "create table unused with (autovacuum_enabled = off) as select generate_series(1, 1000)");
+        node.execute("checkpoint");
+        String file = node.value("select pg_relation_filepath('unused')");
+        lab.members.shell("printf damage | dd of=node1/" + file + " bs=1 seek=9000 conv=notrunc");
+        lab.on(node, "pgbackrest --stanza=demo --type=full --no-expire-auto backup");
+
+        assertThat(lab.restore("--to-end").succeed()).contains("invalid page checksums", file);
+        assertThat(lab.queryRestored("select count(*) from orders")).isEqualTo("1000");
+
+        expireAsApplyDoes(node);
+        assertThat(lab.members.shell("ls -d pgbackrest/backup/demo/2*")).hasLineCount(1);
+    }
+
+    /** The lab runs as the members' user already, and has its own configuration file. */
+    private void expireAsApplyDoes(Node node) throws Exception {
+        Files.copy(
+                Path.of("../cli/src/main/resources/io/matriarch/cli/apply/backup.sh"),
+                lab.file("backup.sh"));
+        lab.on(
+                node,
+                """
+                . ./backup.sh
+                as_postgres() { "$@"; }
+                use_without_installing() { tool_config=$PGBACKREST_CONFIG; }
+                stanza=demo
+                backup_expire ''
+                """);
+    }
+}
