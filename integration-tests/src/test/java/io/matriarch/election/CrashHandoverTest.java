@@ -3,7 +3,6 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.lab.Signals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -41,7 +39,6 @@ class CrashHandoverTest {
     private static final String PAD =
             "select count(pg_logical_emit_message(true, 'pad', repeat('x', 1 << 20))) from generate_series(1, %d)";
 
-    private static final long SEGMENT = 16 << 20;
     private static final int ROUNDS = 10;
 
     private enum Victim {
@@ -325,23 +322,10 @@ class CrashHandoverTest {
     /** Waits for each segment that a recovery to the end of the newest timeline would read. */
     private void awaitCompleteArchive() throws Exception {
         String last = leader.value("select pg_walfile_name(pg_switch_wal())");
-        Path history =
-                leader.dataDirectory().resolve("pg_wal/" + last.substring(0, 8) + ".history");
-        List<Path> needed = new ArrayList<>();
-        long segment = 1;
-        for (String line : Files.readAllLines(history)) {
-            String[] fields = line.split("\t");
-            for (; !line.isBlank() && segment < Lsn.parse(fields[1]).bytes() / SEGMENT; segment++) {
-                needed.add(
-                        cluster.archived(
-                                "%08X%08X%08X"
-                                        .formatted(
-                                                Integer.parseInt(fields[0]),
-                                                segment >> 8,
-                                                segment & 0xFF)));
-            }
-        }
-        needed.add(cluster.archived(last));
+        List<Path> needed =
+                RecoveryPath.segments(leader, "000000010000000000000001", last).stream()
+                        .map(cluster::archived)
+                        .toList();
         Awaitility.await("a complete archive")
                 .atMost(Duration.ofMinutes(3))
                 .untilAsserted(() -> assertThat(needed).filteredOn(Files::notExists).isEmpty());

@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,8 @@ public final class Node {
 
     /** The distribution to run, if it is not the lab's. */
     private final Optional<Path> home;
+
+    private final HttpRequest.Builder requests = HttpRequest.newBuilder();
 
     Node(Lab lab, LabMember member, Optional<Path> home) {
         this.home = home;
@@ -72,7 +75,7 @@ public final class Node {
         Files.writeString(log(), "");
     }
 
-    private Path log() {
+    public Path log() {
         return lab.directory().resolve(name() + ".log");
     }
 
@@ -114,7 +117,7 @@ public final class Node {
         Files.delete(target.resolve("postmaster.pid"));
     }
 
-    Process daemon() {
+    public Process daemon() {
         return lab.daemon(name());
     }
 
@@ -233,8 +236,14 @@ public final class Node {
     }
 
     public List<String> column(String query) throws SQLException {
-        try (Connection connection = connect();
-                Statement statement = connection.createStatement();
+        try (Connection connection = connect()) {
+            return column(connection, query);
+        }
+    }
+
+    /** The first column of a query's result, from any server. */
+    public static List<String> column(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(query)) {
             List<String> values = new ArrayList<>();
             while (rows.next()) {
@@ -257,10 +266,18 @@ public final class Node {
         }
     }
 
+    /** Sends these credentials with each later request. */
+    public void logIn(String username, String password) {
+        byte[] credentials = (username + ":" + password).getBytes(StandardCharsets.UTF_8);
+        requests.setHeader(
+                "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+    }
+
     public HttpResponse<String> request(String method, String path, String body)
             throws IOException, InterruptedException {
         return HTTP.send(
-                HttpRequest.newBuilder(url(path))
+                requests.copy()
+                        .uri(url(path))
                         .timeout(method.equals("GET") ? STATUS_TIMEOUT : COMMAND_TIMEOUT)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),

@@ -21,7 +21,9 @@ public enum OldRelease {
     /** Release 0.2.0, the first with {@code apply}. */
     FIFTH("2509132e"),
     /** Release 0.3.0, the first with backups and a virtual IP address in {@code cluster.yml}. */
-    SIXTH("41ff4aca");
+    SIXTH("41ff4aca"),
+    /** Release 0.4.0. */
+    SEVENTH("b2202e93");
 
     private final String commit;
 
@@ -47,14 +49,19 @@ public enum OldRelease {
      * call builds all releases, so that no build takes the CPU from the cluster of a parallel test.
      */
     public Path home() throws IOException, InterruptedException {
+        for (OldRelease release : values()) {
+            release.build();
+        }
+        return homeIn(cache());
+    }
+
+    /** Like {@link #home}, but builds no other release. For a suite that needs only this one. */
+    public Path build() throws IOException, InterruptedException {
         Path cache = cache();
         try (FileChannel lock = openLock(cache)) {
             lock.lock();
-            for (OldRelease release : values()) {
-                if (!Files.exists(release.homeIn(cache))) {
-                    release.build(
-                            "dev/build", "distribution/target/matriarch", release.homeIn(cache));
-                }
+            if (!Files.exists(homeIn(cache))) {
+                build("dev/build", "distribution/target/matriarch", homeIn(cache));
             }
         }
         return homeIn(cache);

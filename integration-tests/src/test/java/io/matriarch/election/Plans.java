@@ -22,15 +22,15 @@ public final class Plans {
 
     private Plans() {}
 
-    static LabPlan asynchronous() {
+    public static LabPlan asynchronous() {
         return withTtl(LabPlan.three(), TTL);
     }
 
-    static LabPlan synchronous() {
+    public static LabPlan synchronous() {
         return withDynamic(asynchronous(), "synchronous_mode: true");
     }
 
-    static LabPlan quorum() {
+    public static LabPlan quorum() {
         return withDynamic(asynchronous(), "synchronous_mode: quorum");
     }
 

@@ -67,27 +67,13 @@ abstract class ReleaseUpgradeCases {
 
         try (Workload workload = Workload.start(cluster)) {
             awaitCandidate(primary);
-            cluster.setPaused(true, cluster.nodes());
-            for (Node standby : cluster.others(primary)) {
-                replaceDaemon(standby);
-            }
-            replaceDaemon(primary);
-            cluster.awaitPrimary(List.of(primary));
-            cluster.setPaused(false, cluster.nodes());
+            cluster.upgradeDaemons(primary);
             assertHealthy(primary, workload);
 
             Node successor = awaitCandidate(primary);
             cluster.switchover(primary, successor);
             assertHealthy(successor, workload);
         }
-    }
-
-    private void replaceDaemon(Node node) throws Exception {
-        long postmaster = node.postmaster();
-        node.stop();
-        node.start();
-        cluster.await("the new daemon of " + node.name(), () -> node.status("/readiness") == 200);
-        assertThat(node.postmaster()).as("the postmaster of %s", node.name()).isEqualTo(postmaster);
     }
 
     @Test

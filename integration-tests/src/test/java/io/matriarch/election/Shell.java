@@ -22,12 +22,12 @@ public final class Shell {
     }
 
     /** Replaces {@code target} with a copy of {@code source} that has the same owner. */
-    static void copy(Path source, Path target) throws IOException, InterruptedException {
+    public static void copy(Path source, Path target) throws IOException, InterruptedException {
         remove(target);
         run("cp", "-a", "--sparse=always", source.toString(), target.toString());
     }
 
-    static void remove(Path directory) throws IOException, InterruptedException {
+    public static void remove(Path directory) throws IOException, InterruptedException {
         run("rm", "-rf", directory.toString());
     }
 

@@ -129,7 +129,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
     }
 
     /** Waits for a healthy cluster, creates the table for the commits, and returns the primary. */
-    Node createTable() throws Exception {
+    public Node createTable() throws Exception {
         Node primary = awaitHealthy();
         primary.execute(CommitWriter.CREATE_TABLE);
         awaitReplication(primary, others(primary));
@@ -168,7 +168,8 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
                 () -> primaryAmong(candidates));
     }
 
-    private static Optional<Node> primaryAmong(List<Node> candidates) throws InterruptedException {
+    /** The one of these members that now runs a primary and holds the leader lease. */
+    public static Optional<Node> primaryAmong(List<Node> candidates) throws InterruptedException {
         for (Node node : candidates) {
             if (node.status("/primary") == 200 && node.isPrimary()) {
                 return Optional.of(node);
@@ -262,6 +263,25 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
         }
     }
 
+    /** Starts the daemons under test in maintenance mode, the leader last, as the manual says. */
+    public void upgradeDaemons(Node primary) throws Exception {
+        setPaused(true, nodes);
+        for (Node standby : others(primary)) {
+            replaceDaemon(standby);
+        }
+        replaceDaemon(primary);
+        awaitPrimary(List.of(primary));
+        setPaused(false, nodes);
+    }
+
+    private void replaceDaemon(Node node) throws Exception {
+        long postmaster = node.postmaster();
+        node.stop();
+        node.start();
+        await("the new daemon of " + node.name(), () -> node.status("/readiness") == 200);
+        assertThat(node.postmaster()).as("the postmaster of %s", node.name()).isEqualTo(postmaster);
+    }
+
     /** Runs a command as the user of the members, and checks that it succeeds. */
     void run(String... command) throws Exception {
         assertThat(lab.startBeside(List.of(command), "commands.log").waitFor())
@@ -275,7 +295,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
     }
 
     /** Like {@link #await}, for a condition that the product must reach within a time limit. */
-    void awaitWithin(Duration limit, String what, Callable<Boolean> condition) {
+    public void awaitWithin(Duration limit, String what, Callable<Boolean> condition) {
         polling(what).atMost(limit).until(condition);
     }
 
@@ -349,6 +369,11 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
 
     @Override
     public void afterAll(ExtensionContext context) throws Exception {
+        release();
+    }
+
+    /** Stops the cluster and closes its resources. For a cluster that JUnit does not manage. */
+    public void release() throws Exception {
         reusable = false;
         try {
             stop();

@@ -84,6 +84,14 @@ public final class Workload implements AutoCloseable {
                 .isEmpty();
     }
 
+    /** Returns when the writers have ended, so that the tables no longer change. */
+    public void stop() throws InterruptedException {
+        close();
+        for (Thread writer : writers) {
+            writer.join();
+        }
+    }
+
     /** A writer that waits for its server ends when the cluster is stopped. */
     @Override
     public void close() {

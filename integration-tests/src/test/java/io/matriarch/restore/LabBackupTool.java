@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A backup tool whose repository is in the directory of a {@link RestoreLab}. */
-enum LabBackupTool {
+/** A backup tool whose repository is in the directory of a test cluster. */
+public enum LabBackupTool {
     PGBACKREST(
             "pgbackrest --stanza=demo archive-push %p",
             "pgbackrest --stanza=demo archive-get %f %p",
@@ -28,11 +28,11 @@ enum LabBackupTool {
     /** The tests run the versions from dev/backup-tools, instead of the installed ones. */
     static final boolean CURRENT = Boolean.getBoolean("restore.current");
 
-    final String archiveCommand;
-    final String restoreCommand;
+    public final String archiveCommand;
+    public final String restoreCommand;
 
     /** Takes a full backup, and expires the older ones. */
-    final String backup;
+    public final String backup;
 
     /** Prepares the repository for another major version. */
     final String upgrade;
@@ -88,8 +88,14 @@ enum LabBackupTool {
                                 .formatted(
                                         Files.getOwner(lab.resolve("barman")).getName(), lab, port)
                         + (CURRENT ? "staging_path = " + lab + "/barman/staging\n" : ""));
+        configurePgBackRest(home, data, port);
+    }
+
+    /** Writes only the file for pgBackRest, and returns it. */
+    public static Path configurePgBackRest(Path home, Path data, int port) throws IOException {
+        Path lab = home.getParent();
         // link-all and delta would make a plain restore overwrite the live WAL directory.
-        Files.writeString(
+        return Files.writeString(
                 home.resolve("pgbackrest.conf"),
                 """
                 [demo]
