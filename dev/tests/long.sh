@@ -120,8 +120,10 @@ run_suite_tests() {
 
 # run_suite NAME OPTION...: the time limit covers the build and the tests, but not the installation of servers.
 run_suite() {
-    local version etcd started result=passed
-    prepare "long-$1" "${TMPDIR:-/tmp}"
+    local version etcd started memory directory=${TMPDIR:-/tmp} result=passed
+    memory=$(suite_value "$1" memory)
+    [ -z "$memory" ] || directory=$(fast_directory "$memory")
+    prepare "long-$1" "$directory"
     if [ "$(suite_value "$1" clients)" = yes ]; then provide servers clients; else provide servers; fi
     read -r -a versions <<<"$(suite_value "$1" postgresql)"
     for version in "${versions[@]}"; do
