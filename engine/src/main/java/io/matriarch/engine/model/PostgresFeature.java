@@ -42,6 +42,11 @@ public enum PostgresFeature {
     IDLE_SESSION_TIMEOUT(14),
     /** The parameter {@code archive_library}. */
     ARCHIVE_LIBRARY(15),
+    /**
+     * The parameter {@code recovery_prefetch}. Without PostgreSQL's commit 21550364376, it can make
+     * a promotion at a recovery target branch off at the wrong position.
+     */
+    RECOVERY_PREFETCH(15),
     /** The replication command {@code READ_REPLICATION_SLOT}. */
     READ_REPLICATION_SLOT(15),
     /** {@code pg_rewind --config-file}. */

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.engine.config.BootstrapConfig;
+import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.conf.StoppedSettings;
@@ -131,6 +132,10 @@ final class RestoreSettings {
         wanted.computeIfPresent(COMMAND, (name, command) -> RestoreCommand.withoutPrefix(command));
         // Nobody is there who would look at a server that pauses, and the cluster waits for it.
         wanted.put(ACTION, "promote");
+        if (PostgresFeature.RECOVERY_PREFETCH.isIn(installation.get().directory().major())
+                && TARGETS.stream().anyMatch(wanted::containsKey)) {
+            wanted.put("recovery_prefetch", "off");
+        }
         return Optional.of(Recovery.fromArchive(wanted));
     }
 

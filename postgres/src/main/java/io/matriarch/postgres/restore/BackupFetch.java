@@ -10,6 +10,7 @@ import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.ProgramRunner;
+import io.matriarch.postgres.wal.FileChanges;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -199,7 +200,16 @@ record BackupFetch(
         // A copy that has been started may have local WAL past a later switchpoint.
         return (before.timeline() == source.timeline()
                         || Files.exists(copy().resolve("backup_label")))
-                && before.precedes(target, flushed);
+                && before.precedes(target, flushed)
+                && (target.kind() != RestoreTarget.Kind.LSN
+                        || before.target().equals(target)
+                        || flushed.isZero()
+                        || !FileChanges.anyAfter(
+                                copy(),
+                                before.timeline(),
+                                flushed,
+                                target.lsn().orElseThrow(),
+                                before.position()));
     }
 
     private void fetch(RestoreSource source, RestoreTarget target) throws IOException {

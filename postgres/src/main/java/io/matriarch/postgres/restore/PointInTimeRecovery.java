@@ -60,7 +60,7 @@ record PointInTimeRecovery(
             boolean open = server.acceptsLogins();
             List<String> advice = new ArrayList<>();
             if (open) {
-                droppedDatabases(end).forEach(it -> advice.add(it.advice()));
+                DroppedDatabases.find(wal(end)).forEach(it -> advice.add(it.advice()));
             }
             otherBranches(target, end).ifPresent(advice::add);
             if (order.goal().isCutover()) {
@@ -139,23 +139,14 @@ record PointInTimeRecovery(
         return new ReplayedWal(server, RestoredCopy.require(directory()).timeline(), end.lsn());
     }
 
-    private List<UncommittedEffect> droppedDatabases(ReplayPosition end)
-            throws IOException, SQLException {
-        List<UncommittedEffect> dropped = DroppedDatabases.find(wal(end));
-        if (!dropped.isEmpty()) {
-            // Deleting files does not advance the minimum recovery point. Without a restartpoint,
-            // this copy would be reused for a target before the drop.
-            server.checkpoint();
-        }
-        return dropped;
-    }
-
     /** A position with the same commits as this one, but without uncommitted effects. */
     private Optional<Lsn> beforeUncommittedEffects(ReplayPosition end)
             throws IOException, SQLException {
         ReplayedWal wal = wal(end);
         for (Lsn start :
-                Stream.concat(droppedDatabases(end).stream(), HeldLocks.find(wal).stream())
+                Stream.concat(
+                                DroppedDatabases.find(wal(end)).stream(),
+                                HeldLocks.find(wal).stream())
                         .flatMap(it -> it.since().stream())
                         .sorted()
                         .toList()) {

@@ -80,6 +80,9 @@ final class SideSettings {
         values.put(
                 PostgresFeature.WAL_KEEP_SIZE.isIn(major) ? "wal_keep_size" : "wal_keep_segments",
                 PostgresFeature.WAL_KEEP_SIZE.isIn(major) ? "256MB" : "16");
+        if (PostgresFeature.RECOVERY_PREFETCH.isIn(major)) {
+            values.put("recovery_prefetch", "off");
+        }
         values.put("max_logical_replication_workers", "0");
         values.put("autovacuum", "off");
         values.put("cron.launch_active_jobs", "off");
