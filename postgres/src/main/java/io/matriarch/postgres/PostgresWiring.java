@@ -50,6 +50,7 @@ import io.matriarch.postgres.replication.ReplayBlockers;
 import io.matriarch.postgres.replication.RestoreCommandWatch;
 import io.matriarch.postgres.replication.SiteCatchUp;
 import io.matriarch.postgres.replication.StandbyRepair;
+import io.matriarch.postgres.replication.UnreachedTimelines;
 import io.matriarch.postgres.replication.WalFetcher;
 import io.matriarch.postgres.replication.WalInstaller;
 import io.matriarch.postgres.restore.RestoreDirectory;
@@ -400,7 +401,17 @@ final class PostgresWiring {
                         guardian,
                         reloader,
                         blockers,
-                        restoreCommand);
+                        restoreCommand,
+                        new UnreachedTimelines(
+                                installation,
+                                tracker,
+                                lifecycle,
+                                starter,
+                                stopper,
+                                callbacks,
+                                blockers,
+                                restoreCommand,
+                                statusOf(observations)));
         faults =
                 () ->
                         Stream.of(

@@ -81,18 +81,30 @@ public record Branch(int timeline, List<Switchpoint> switchpoints) {
         }
         if (!switchpoints.isEmpty() && other.timeline < switchpoints.get(0).timeline) {
             // Older than the switchpoints that were kept: assume that it is an ancestor.
-            return Optional.of(wal.end().min(switchpoints.get(0).end));
+            return Optional.of(wal.end().min(endOf(0)));
         }
         for (int i = 0; i < switchpoints.size(); i++) {
             if (switchpoints.get(i).timeline == other.timeline) {
                 return hasSameParent(i, other)
-                        ? Optional.of(wal.end().min(switchpoints.get(i).end))
+                        ? Optional.of(wal.end().min(endOf(i)))
                         : Optional.empty();
             }
         }
         return timeline == other.timeline && hasSameParent(switchpoints.size(), other)
                 ? Optional.of(wal.end())
                 : Optional.empty();
+    }
+
+    /**
+     * Where this branch has left the timeline at this index. If the history runs backwards, that is
+     * a later line's switchpoint: its writer had not got any further.
+     */
+    private Lsn endOf(int index) {
+        return switchpoints.stream()
+                .skip(index)
+                .map(Switchpoint::end)
+                .reduce(Lsn::min)
+                .orElseThrow();
     }
 
     /** Whether the timeline at this index begins where the other's does, as far as both know. */

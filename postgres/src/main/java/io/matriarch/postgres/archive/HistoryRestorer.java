@@ -74,7 +74,8 @@ public final class HistoryRestorer {
             // A promotion or a rewind may have begun while the command ran.
             if (cancellation.cancelled()
                     || !server.equals(tracker.lastSeen())
-                    || role != lifecycle.role()) {
+                    || role != lifecycle.role()
+                    || server.isPresent() && timeline > own.get().local() && leads()) {
                 break;
             }
             if (text.isPresent()) {
@@ -94,6 +95,13 @@ public final class HistoryRestorer {
             }
         }
         return rejected;
+    }
+
+    /** The promotion checks the history files once, and must not get another one afterwards. */
+    private boolean leads() {
+        return dcs.view()
+                .filter(view -> view.isLeader(installation.get().memberName()))
+                .isPresent();
     }
 
     /** Empty if pg_control cannot be read. */

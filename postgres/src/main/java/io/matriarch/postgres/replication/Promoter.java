@@ -59,6 +59,7 @@ public final class Promoter {
     private final TimelineSkipper skipper;
     private final ReplayBlockers blockers;
     private final RestoreCommandWatch restoreCommand;
+    private final UnreachedTimelines unreached;
     private volatile Optional<Long> scriptStartedAt = Optional.empty();
 
     /**
@@ -76,7 +77,9 @@ public final class Promoter {
             Guardian guardian,
             Reloader reloader,
             ReplayBlockers blockers,
-            RestoreCommandWatch restoreCommand) {
+            RestoreCommandWatch restoreCommand,
+            UnreachedTimelines unreached) {
+        this.unreached = unreached;
         this.restoreCommand = restoreCommand;
         this.blockers = blockers;
         this.installation = installation;
@@ -117,6 +120,10 @@ public final class Promoter {
             log.error("{}", objection.get());
             return new ActionResult.PrePromoteFailed(objection.get());
         }
+        ActionResult prepared = leaveUnreachedTimelines(action, cancellation);
+        if (!prepared.succeeded()) {
+            return prepared;
+        }
         progress.accept(new ActionProgress.Promoting());
         Optional<String> refusal = guardian.engage();
         if (refusal.isPresent()) {
@@ -139,6 +146,25 @@ public final class Promoter {
         }
         request.forget();
         return result;
+    }
+
+    private ActionResult leaveUnreachedTimelines(
+            PostgresAction.Promote action, Cancellation cancellation) {
+        try {
+            ActionResult result =
+                    lifecycle.role() == Role.PROMOTED
+                            ? new ActionResult.Succeeded()
+                            : unreached.leave(action.archive(), cancellation);
+            if (cancellation.cancelled()) {
+                placeholders.removeUnused();
+                return new ActionResult.Cancelled();
+            }
+            return result;
+        } catch (IOException | IllegalArgumentException e) {
+            return new ActionResult.Failed(
+                    "could not check the timeline history before the promotion: "
+                            + ErrorText.of(e));
+        }
     }
 
     private ActionResult request(

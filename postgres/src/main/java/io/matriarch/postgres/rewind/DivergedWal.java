@@ -89,11 +89,8 @@ public final class DivergedWal {
     }
 
     private WalDirectory.Timeline timelineOf(Member leader, int local) throws SQLException {
-        LeaderProbe probe = new LeaderProbe(installation.get().config(), leader);
-        LeaderProbe.Timelines there = probe.timelines(local);
-        if (there.timeline() < local) {
-            there = probe.timelines(there.timeline()); // The first call has left out the history.
-        }
+        LeaderProbe.Timelines there =
+                new LeaderProbe(installation.get().config(), leader).timelinesWithHistory(local);
         return new WalDirectory.Timeline(there.timeline(), there.history());
     }
 
@@ -139,6 +136,8 @@ public final class DivergedWal {
         Map<Branch, Optional<Lsn>> ends = new HashMap<>();
         Lsn begin = Lsn.ZERO;
         for (HistoryLine line : timeline.history()) {
+            // In a history that runs backwards, the earlier timelines were left here too.
+            ends.replaceAll((_, end) -> end.map(line.switchedAt()::min));
             ends.put(new Branch(line.timeline(), begin), Optional.of(line.switchedAt()));
             begin = line.switchedAt();
         }

@@ -11,7 +11,9 @@ import io.matriarch.postgres.rewind.LocalPositions.Position;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,8 +21,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,9 +49,10 @@ public final class Divergence {
 
     /**
      * With {@code crash_handover}, this also makes recovery skip a torn record at the leader's
-     * switchpoint.
+     * switchpoint. It always replaces the history files of abandoned timelines that the server has
+     * not reached.
      *
-     * @param stop stops a standby that waits for the rest of such a record
+     * @param stop stops a standby that waits for the rest of such a record, or for such a timeline
      */
     public ActionResult check(Member leader, Runnable stop) {
         if (leader.role().filter(role -> role == Role.PRIMARY).isEmpty()
@@ -69,8 +74,11 @@ public final class Divergence {
                 return new ActionResult.NotYet(leader.name() + " is still in recovery");
             }
             LeaderProbe.Timelines there = probe.timelines(local.get().timeline());
-            boolean foreign =
-                    leftHistory(local.get(), there) || hasForeignHistoryFile(local.get(), there);
+            boolean left = leftHistory(local.get(), there);
+            if (!left && dropAbandonedTargets(local.get(), there, probe, stop)) {
+                return check(leader, stop);
+            }
+            boolean foreign = left || hasForeignHistoryFile(local.get(), there);
             if (!foreign && installation.get().effective().settings().crashHandover()) {
                 skipTornRecord(local.get(), there, probe, stop);
             }
@@ -95,6 +103,58 @@ public final class Divergence {
                     leader.name());
             return new ActionResult.Divergence(false);
         }
+    }
+
+    /**
+     * A standby cannot follow the leader while its recovery target is a timeline that the leader
+     * has skipped. Without WAL of that timeline, a restart with the leader's history is enough.
+     *
+     * @return whether it has changed the history files
+     */
+    private boolean dropAbandonedTargets(
+            Position local, LeaderProbe.Timelines there, LeaderProbe probe, Runnable stop)
+            throws IOException, SQLException {
+        if (abandonedTargets(local, there).isEmpty()) {
+            return false;
+        }
+        String history = probe.historyText(there.timeline());
+        if (tracker.postmaster().isPresent()) {
+            stop.run();
+        }
+        // The standby may have received WAL before it stopped.
+        List<Integer> abandoned =
+                tracker.postmaster().isPresent() ? List.of() : abandonedTargets(local, there);
+        for (int timeline : abandoned) {
+            new TimelinePlaceholders(installation).replace(timeline);
+            TimelinePlaceholders.installHistory(
+                    installation.get().files(),
+                    installation.get().dataPath(),
+                    local.timeline(),
+                    there.timeline(),
+                    history);
+            log.info(
+                    "replaced the history file of timeline {}, which the leader has skipped",
+                    timeline);
+        }
+        return !abandoned.isEmpty();
+    }
+
+    private List<Integer> abandonedTargets(Position local, LeaderProbe.Timelines there)
+            throws IOException {
+        Path data = installation.get().dataPath();
+        Set<Integer> used = new HashSet<>();
+        there.history().forEach(line -> used.add(line.timeline()));
+        WalDirectory.fileNames(data).stream()
+                .filter(WalDirectory::isSegment)
+                .forEach(name -> used.add(WalDirectory.timelineOf(name)));
+        List<Integer> abandoned = new ArrayList<>();
+        for (int timeline = local.timeline() + 1; timeline < there.timeline(); timeline++) {
+            if (!used.contains(timeline)
+                    && !WalDirectory.timeline(data, timeline).history().isEmpty()) {
+                abandoned.add(timeline);
+            }
+        }
+        return abandoned;
     }
 
     /**
@@ -165,6 +225,8 @@ public final class Divergence {
             throws IOException {
         log.info("Local timeline={} lsn={}", local.timeline(), local.lsn());
         log.info("primary_timeline={}", there.timeline());
+        backwardHistory(local.timeline(), there)
+                .ifPresent(reason -> log.warn("cannot follow {}: {}", leader, reason));
         if (isNamesake(local.timeline(), there.history())) {
             log.warn(
                     "timeline {} starts at a different LSN on {} than on this member: two"
@@ -174,9 +236,20 @@ public final class Divergence {
         }
     }
 
+    /** Why no rewind is possible, if a {@link BackwardHistory} lies between the two servers. */
+    Optional<String> backwardHistory(int local, LeaderProbe.Timelines there) throws IOException {
+        return BackwardHistory.between(
+                        WalDirectory.timeline(installation.get().dataPath(), local),
+                        new WalDirectory.Timeline(there.timeline(), there.history()))
+                .map(
+                        "the history of timeline %d lists a switchpoint that its primary had not reached"
+                                ::formatted);
+    }
+
     /** Whether the position itself is outside the leader's history. */
     private boolean leftHistory(Position local, LeaderProbe.Timelines there) throws IOException {
         return isNamesake(local.timeline(), there.history())
+                || backwardHistory(local.timeline(), there).isPresent()
                 || rewindNeeded(
                         local,
                         there.timeline(),

@@ -107,6 +107,12 @@ public final class LeaderProbe {
      */
     public record Timelines(int timeline, List<HistoryLine> history, Lsn flushed) {}
 
+    /** With the history, also if the leader's timeline is older than the local one. */
+    Timelines timelinesWithHistory(int known) throws SQLException {
+        Timelines there = timelines(known);
+        return there.timeline() < known ? timelines(there.timeline()) : there;
+    }
+
     /**
      * @param known the local timeline: the history is not fetched if the leader's is older
      */

@@ -177,7 +177,14 @@ public final class Rewinder {
                         .map(LocalPositions.Position::timeline)
                         .orElse(0);
         LeaderProbe.Timelines there =
-                new LeaderProbe(installation.get().config(), leader).timelines(local);
+                new LeaderProbe(installation.get().config(), leader).timelinesWithHistory(local);
+        Optional<String> backward = divergence.backwardHistory(local, there);
+        if (backward.isPresent()) {
+            return Optional.of(
+                    new ActionResult.Failed(
+                            "cannot rewind from %s: %s; reinitialize this member"
+                                    .formatted(leader.name(), backward.get())));
+        }
         if (!halfRewound.present()) {
             if (!divergence.needsPrivateTimeline(there)) {
                 return Optional.empty();

@@ -91,6 +91,16 @@ public final class TimelinePlaceholders {
     }
 
     /**
+     * Turns the history file of a timeline that this server has never been on into a placeholder.
+     */
+    public void replace(int timeline) throws IOException {
+        installation
+                .get()
+                .files()
+                .writeDurably(HistoryFile.of(installation.get().dataPath(), timeline), TEXT);
+    }
+
+    /**
      * Removes the placeholders above the newest real timeline. A standby would take the last one
      * for the latest timeline, and fail to start.
      */
