@@ -82,6 +82,16 @@ public final class LeaderProbe {
         }
     }
 
+    /**
+     * Makes the leader write a commit record. It needs no privilege, and waits for no synchronous
+     * standby, because the transaction changes nothing.
+     */
+    void writeRecord(Credentials login) throws SQLException {
+        try (Connection connection = Sql.regularMonitor(Addresses.remote(config, connUrl, login))) {
+            Sql.column(connection, "SELECT pg_catalog.txid_current()");
+        }
+    }
+
     /** See {@link SourceFiles#firstError}. */
     Optional<String> unreadableFile(Credentials login) throws SQLException {
         try (Connection connection = Sql.regularMonitor(Addresses.remote(config, connUrl, login))) {

@@ -139,6 +139,7 @@ public final class Rewinder {
             log.info("pg_rewind exit code={}", result.code());
             log.info(" output={}", result.output().strip());
             if (result.ok()) {
+                writeRecord(probe, readiness, leader);
                 return outcome(leader, result, marked);
             }
             if (cancellation.cancelled()) {
@@ -157,6 +158,23 @@ public final class Rewinder {
             return postponed("could not query " + leader.name() + ": " + e.getMessage());
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new ActionResult.Failed("could not run pg_rewind: " + ErrorText.of(e));
+        }
+    }
+
+    /**
+     * The rewound server opens at the leader's insert position. At the start of a page, that is
+     * after the page header, and only the next record gets replay there.
+     */
+    private static void writeRecord(
+            LeaderProbe probe, LeaderProbe.Readiness readiness, Member leader) {
+        try {
+            probe.writeRecord(readiness.login());
+        } catch (SQLException e) {
+            log.warn(
+                    "could not write a WAL record on {}: {}; this member may accept no connections"
+                            + " until the leader's next write",
+                    leader.name(),
+                    e.getMessage());
         }
     }
 
