@@ -1215,7 +1215,7 @@ components:
         may_write: {type: boolean, description: 'The member holds the lease, or its PostgreSQL accepts writes or is about to.'}
         abstains: {type: boolean, description: The member stays out of the election.}
         diverged: {type: boolean, description: The member's WAL is not on the current branch and needs a rewind.}
-        recovering: {type: boolean, description: 'PostgreSQL is starting or in crash recovery, and nothing has failed.'}
+        recovering: {type: boolean, description: 'PostgreSQL is starting or in crash recovery, or will start after maintenance mode, and nothing has failed.'}
         logical_slots: {type: array, items: {type: string}, description: The logical slots from which a consumer could continue if this member led.}
         physical_slots: {type: array, items: {type: string}, description: The physical replication slots that the member has.}
         path: {type: string, description: The namespace and scope of the cluster.}
