@@ -42,6 +42,7 @@ enum Layout {
             "matriarch_logical_slots",
             "matriarch_floor",
             "matriarch_unfenced",
+            "matriarch_final_position",
             "matriarch_crash_handover",
             "matriarch_archive"),
     FAILOVER(EntryKind.FAILOVER, "leader", "member", "site", "scheduled_at"),

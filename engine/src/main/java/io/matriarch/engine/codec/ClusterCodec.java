@@ -2,6 +2,7 @@ package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.CrossSiteMode;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HistoryLine;
@@ -43,8 +44,11 @@ public final class ClusterCodec {
     /** A field of {@code /status}: see {@link ClusterStatus.Unfenced}. */
     static final String UNFENCED = "matriarch_unfenced";
 
-    /** A field of {@code /status}: see {@link io.matriarch.engine.model.CrashRelease}. */
+    /** A field of {@code /status}: a {@link CrashRelease} that names a successor. */
     static final String CRASH_RELEASE = "matriarch_crash_handover";
+
+    /** A field of {@code /status}: any other {@link CrashRelease}. */
+    static final String FINAL_POSITION = "matriarch_final_position";
 
     private static final Parsed<Map.Entry<String, String>, Member> MEMBERS =
             new Parsed<>(61, named -> MemberCodec.read(named.getKey(), named.getValue()));
@@ -198,9 +202,11 @@ public final class ClusterCodec {
             flat.put(UNFENCED, Json.compact(unfenced));
         }
         if (status.crashRelease().isPresent()) {
-            Map<String, Object> release = TermCodec.values(status.crashRelease().get());
-            fields.put(CRASH_RELEASE, release);
-            flat.put(CRASH_RELEASE, Json.compact(release));
+            CrashRelease release = status.crashRelease().get();
+            String key = release.successor().isPresent() ? CRASH_RELEASE : FINAL_POSITION;
+            Map<String, Object> values = TermCodec.values(release);
+            fields.put(key, values);
+            flat.put(key, Json.compact(values));
         }
         if (status.archive().isPresent()) {
             Map<String, Object> archive = ArchiveProgressCodec.values(status.archive().get());

@@ -106,7 +106,8 @@ public final class TermCodec {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("term", release.term());
         values.put("leader", release.leader());
-        values.put("successor", release.successor());
+        release.successor().ifPresent(name -> values.put("successor", name));
+        release.leaderId().ifPresent(id -> values.put("leader_id", id));
         putWal(values, release.end());
         return values;
     }
@@ -127,10 +128,11 @@ public final class TermCodec {
     static Optional<CrashRelease> crashRelease(Fields fields) {
         Optional<Long> term = fields.number("term");
         Optional<String> leader = fields.text("leader");
+        Optional<String> id = fields.text("leader_id");
         Optional<String> successor = fields.text("successor");
         return wal(fields)
-                .filter(any -> term.isPresent() && leader.isPresent() && successor.isPresent())
-                .map(end -> new CrashRelease(term.get(), leader.get(), successor.get(), end));
+                .filter(any -> term.isPresent() && leader.isPresent())
+                .map(end -> new CrashRelease(term.get(), leader.get(), id, successor, end));
     }
 
     private static Map<String, Object> values(Branch branch) {

@@ -92,6 +92,12 @@ final class ValueReader {
                                         object(fields, ClusterCodec.UNFENCED)
                                                 .flatMap(ValueReader::unfenced),
                                         object(fields, ClusterCodec.CRASH_RELEASE)
+                                                .or(
+                                                        () ->
+                                                                object(
+                                                                        fields,
+                                                                        ClusterCodec
+                                                                                .FINAL_POSITION))
                                                 .flatMap(TermCodec::crashRelease),
                                         object(fields, ArchiveProgressCodec.KEY)
                                                 .flatMap(ArchiveProgressCodec::read)))

@@ -1,10 +1,25 @@
 package io.matriarch.engine.model;
 
+import java.util.Optional;
+
 /**
- * What a leader publishes in {@code /status} when it releases its lease in a crash handover.
+ * The final position that a leader publishes in {@code /status} when it hands over, after a crash
+ * or a clean shutdown. The next leader keeps it there until a second member has reached it.
  *
- * @param term the number of the leader's term
- * @param successor the member that has all WAL of the leader
- * @param end the final position: the end of the leader's last complete record
+ * @param term the number of the former leader's term
+ * @param leaderId the ID of the data that has this WAL
+ * @param successor the member that has fetched the WAL of a crashed leader; empty after a clean
+ *     shutdown, and once the next leader runs a primary
+ * @param end the end of the last complete record, or the position of the shutdown checkpoint
  */
-public record CrashRelease(long term, String leader, String successor, WalPosition end) {}
+public record CrashRelease(
+        long term,
+        String leader,
+        Optional<String> leaderId,
+        Optional<String> successor,
+        WalPosition end) {
+    /** The same position, as the next primary publishes it. */
+    public CrashRelease afterPromotion() {
+        return new CrashRelease(term, leader, leaderId, Optional.empty(), end);
+    }
+}

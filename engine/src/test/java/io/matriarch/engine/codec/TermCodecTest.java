@@ -122,7 +122,33 @@ class TermCodecTest {
         ClusterStatus status = ValueReader.status(text);
 
         assertThat(status.crashRelease())
-                .contains(new CrashRelease(5, "a", "b", wal(Branch.FIRST, 900)));
+                .contains(
+                        new CrashRelease(
+                                5,
+                                "a",
+                                Optional.empty(),
+                                Optional.of("b"),
+                                wal(Branch.FIRST, 900)));
+        assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
+    }
+
+    @Test
+    void aFinalPositionWithoutASuccessorIsNotWrittenAsACrashHandover() {
+        String text =
+                """
+   {"optime":900,"matriarch_final_position":{"term":5,"leader":"a","leader_id":"id-a",\
+   "wal_branch":{"timeline":1,"switchpoints":[]},"wal_end":900}}""";
+
+        ClusterStatus status = ValueReader.status(text);
+
+        assertThat(status.crashRelease())
+                .contains(
+                        new CrashRelease(
+                                5,
+                                "a",
+                                Optional.of("id-a"),
+                                Optional.empty(),
+                                wal(Branch.FIRST, 900)));
         assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param catchUpOver members that this one has fetched WAL from for long enough
  * @param missingSlots how many logical slots each member lacks, where that is known
  * @param defects of each member's host, where they count
- * @param handover present after a crash handover
+ * @param handover present from a handover until a second member has reached its final position
  */
 public record Ballot(
         Contender me,
@@ -52,9 +52,9 @@ public record Ballot(
             Optional<String> currentSite) {}
 
     /**
-     * What the last leader published in a crash handover.
+     * What a former leader published in its handover.
      *
-     * @param isLastTerm no later term is known
+     * @param isLastTerm it was a crash handover, and no later term is known
      * @param leaderResponds that leader responds, and still has its data
      */
     public record Handover(CrashRelease release, boolean isLastTerm, boolean leaderResponds) {}
@@ -94,7 +94,11 @@ public record Ballot(
     /** The crashed leader gave its WAL to this member. */
     boolean isSuccessor(Contender member) {
         return handover.filter(
-                        it -> it.isLastTerm() && it.release().successor().equals(member.name()))
+                        it ->
+                                it.isLastTerm()
+                                        && it.release()
+                                                .successor()
+                                                .equals(Optional.of(member.name())))
                 .isPresent();
     }
 

@@ -34,7 +34,7 @@ public sealed interface Obstacle {
      */
     record BelowFloor(Lsn floor, Lsn position) implements Obstacle {}
 
-    /** It lacks WAL of a leader that has handed over after a crash, and that still responds. */
+    /** It lacks WAL of a leader that has handed over, and that still responds. */
     record BelowFinalPosition(String leader, Lsn end, Lsn position) implements Obstacle {}
 
     /** The DCS is empty, and one of these members could know a later leader or synchronous set. */

@@ -10,6 +10,7 @@ import io.matriarch.engine.decide.rules.CrashChoice;
 import io.matriarch.engine.decide.rules.CrashChoices;
 import io.matriarch.engine.decide.rules.CrashReleases;
 import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.FinalPositions;
 import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.rules.Rule;
@@ -319,9 +320,7 @@ final class CrashHandover {
 
     private static Move release(Situation s, Attempt attempt) {
         WalPosition end = attempt.end().orElseThrow();
-        CrashRelease release =
-                new CrashRelease(
-                        s.term().orElseThrow().number(), s.me().name(), attempt.successor(), end);
+        CrashRelease release = FinalPositions.afterCrash(s, attempt.successor(), end);
         return say(
                         s,
                         "releasing the leader key, because %s has all WAL up to %s"

@@ -152,7 +152,7 @@ final class HandingOver {
         Move move = Busy.awaitAsLeader(s).lookAgainAfter(POLL);
         return successor instanceof Check.Yes
                 ? remember(
-                        move.then(new Effect.Release(Optional.of(position))),
+                        move.then(Handovers.release(s, Optional.of(position))),
                         released(s, Progress.HANDED_OVER).at(position))
                 : move.probing(successor);
     }
@@ -213,7 +213,7 @@ final class HandingOver {
 
     private static Move release(Situation s, String message) {
         return remember(
-                say(s, message).then(new Effect.Release(Handovers.position(s))),
+                say(s, message).then(Handovers.release(s, Handovers.position(s))),
                 released(s, Progress.HANDED_OVER));
     }
 

@@ -48,7 +48,11 @@ public final class Observations {
                                 new ElectionMemory(
                                         wasPrimary,
                                         RespondingPrimaries.update(s),
-                                        it.vacancy().update(s, wasPrimary),
+                                        it.vacancy()
+                                                .update(
+                                                        s,
+                                                        wasPrimary,
+                                                        Maintenance.postponesElection(s)),
                                         it.leaseWatch().update(s, seen.term()),
                                         it.arrivals().look(s),
                                         archiveNeed(s),

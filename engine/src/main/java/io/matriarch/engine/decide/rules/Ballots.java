@@ -88,7 +88,7 @@ public final class Ballots {
                 vacancy.catchUpOver(s),
                 SlotRules.missingCounts(s),
                 DefectRules.severities(s),
-                CrashReleases.forBallot(s));
+                FinalPositions.forBallot(s));
     }
 
     /**
@@ -96,8 +96,10 @@ public final class Ballots {
      * counts in it only as a standby that is running now.
      *
      * @param status the candidate's recent response
+     * @param getsAllWal the candidate will have all WAL of this member, which includes the final
+     *     position of an earlier handover
      */
-    static Ballot ofCandidate(Situation s, String name, PeerStatus status) {
+    static Ballot ofCandidate(Situation s, String name, PeerStatus status, boolean getsAllWal) {
         Optional<FailoverRequest> request = s.cluster().failover().filter(r -> r.forces(name));
         List<Contender> others = new ArrayList<>(of(s, request).others());
         others.removeIf(other -> other.name().equals(name));
@@ -120,7 +122,7 @@ public final class Ballots {
                 Set.of(),
                 Map.of(),
                 Map.of(),
-                CrashReleases.forBallot(s));
+                FinalPositions.forBallot(s).filter(any -> !getsAllWal));
     }
 
     /**

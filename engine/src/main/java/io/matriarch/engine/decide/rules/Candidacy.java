@@ -205,7 +205,9 @@ public final class Candidacy {
         return dueRequest(s).isEmpty()
                 && StandbyCluster.allowsWrites(s)
                 && !SynchronousRules.isGuarded(s)
-                && s.wasLeaseFreedWithin(s.settings().primaryStartTimeout());
+                && s.isWithin(
+                        s.memory().election().vacancy().electionSince(),
+                        s.settings().primaryStartTimeout());
     }
 
     private Optional<Reason> recoveringLeader() {

@@ -32,21 +32,23 @@ public final class Candidates {
     private static final Duration ON_ITS_WAY = Duration.ofSeconds(2);
 
     private final Situation s;
+    private final boolean getsAllWal;
     private final boolean withFinalPosition;
 
     /** For a leader that fails, and for a standby. */
     public Candidates(Situation situation) {
-        this(situation, false);
+        this(situation, false, false);
     }
 
-    private Candidates(Situation situation, boolean withFinalPosition) {
+    private Candidates(Situation situation, boolean getsAllWal, boolean withFinalPosition) {
         this.s = situation;
+        this.getsAllWal = getsAllWal;
         this.withFinalPosition = withFinalPosition;
     }
 
     /** For a leader that shuts down cleanly, and waits until its successor has all WAL. */
     public static Candidates forHandover(Situation s) {
-        return new Candidates(s, Handovers.publishesFinalPosition(s));
+        return new Candidates(s, true, Handovers.publishesFinalPosition(s));
     }
 
     /**
@@ -54,7 +56,8 @@ public final class Candidates {
      * is all that stage 5 asks for.
      */
     public static Candidates forCrashHandover(Situation s) {
-        return new Candidates(s, !SynchronousRules.isOn(s) || Handovers.publishesFinalPosition(s));
+        return new Candidates(
+                s, true, !SynchronousRules.isOn(s) || Handovers.publishesFinalPosition(s));
     }
 
     /** Why this member would not win the election; empty if it would. It must have responded. */
@@ -343,7 +346,7 @@ public final class Candidates {
             return Optional.of(why.unnamed());
         }
         PeerStatus status = status(candidate).orElseThrow();
-        Ballot ballot = Ballots.ofCandidate(s, name, status);
+        Ballot ballot = Ballots.ofCandidate(s, name, status, getsAllWal);
 
         Optional<Obstacle> obstacle =
                 withFinalPosition

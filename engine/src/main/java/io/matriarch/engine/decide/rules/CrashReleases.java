@@ -1,6 +1,5 @@
 package io.matriarch.engine.decide.rules;
 
-import io.matriarch.engine.decide.election.Ballot;
 import io.matriarch.engine.decide.lease.LeaseState;
 import io.matriarch.engine.decide.state.CrashMemory;
 import io.matriarch.engine.decide.state.Situation;
@@ -10,7 +9,7 @@ import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Term;
 import java.util.Optional;
 
-/** What the members conclude from the {@link CrashRelease} in {@code /status}. */
+/** What the members conclude from a crash handover in {@code /status}. */
 public final class CrashReleases {
     /** Part of the log line of the election's winner. {@code explain} finds it in the journal. */
     public static final String AFTER_CRASH = " crashed and handed over";
@@ -19,10 +18,7 @@ public final class CrashReleases {
 
     /** The crash handover that no primary has followed yet, if any. */
     public static Optional<CrashRelease> published(Situation s) {
-        return s.view()
-                .or(s::lastView)
-                .flatMap(view -> view.status().crashRelease())
-                .filter(any -> StandbyCluster.allowsWrites(s));
+        return FinalPositions.published(s).filter(it -> it.successor().isPresent());
     }
 
     /** The crash handover that has ended the newest known term, if any. */
@@ -67,30 +63,5 @@ public final class CrashReleases {
                 .filter(name -> !s.isThisMember(name))
                 .flatMap(name -> Ballots.response(s, name).flatMap(PeerStatus::election).stream())
                 .anyMatch(ElectionReport::mayWrite);
-    }
-
-    static Optional<Ballot.Handover> forBallot(Situation s) {
-        return published(s)
-                .map(
-                        it ->
-                                new Ballot.Handover(
-                                        it, ofLastTerm(s).isPresent(), leaderResponds(s, it)));
-    }
-
-    private static boolean leaderResponds(Situation s, CrashRelease release) {
-        return Ballots.response(s, release.leader())
-                .flatMap(PeerStatus::election)
-                .filter(ElectionReport::hasData)
-                .filter(report -> !isReplaced(s, release.leader(), report))
-                .filter(
-                        report ->
-                                report.wal()
-                                        .filter(wal -> release.end().end().after(wal.end()))
-                                        .isEmpty())
-                .isPresent();
-    }
-
-    private static boolean isReplaced(Situation s, String name, ElectionReport report) {
-        return s.term().filter(term -> term.isReplaced(name, Optional.of(report.id()))).isPresent();
     }
 }

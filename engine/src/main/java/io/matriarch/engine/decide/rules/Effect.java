@@ -57,8 +57,8 @@ public sealed interface Effect {
     record StopRenewing() implements OnDcs {}
 
     /** Publishes the position, and releases the lease. */
-    record Release(Optional<Lsn> position, Optional<CrashRelease> crash) implements OnDcs {
-        /** A release that is no crash handover. */
+    record Release(Optional<Lsn> position, Optional<CrashRelease> finalPosition) implements OnDcs {
+        /** A release without a successor that has all WAL. */
         public Release(Optional<Lsn> position) {
             this(position, Optional.empty());
         }

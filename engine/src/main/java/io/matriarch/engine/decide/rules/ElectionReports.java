@@ -53,10 +53,14 @@ public final class ElectionReports {
     /** The status to publish with a release of the lease, if any. */
     public static Optional<ClusterStatus> lastStatus(Situation s, Effect.Release release) {
         return Handovers.lastStatus(s, release.position())
-                .map(status -> release.crash().map(status::withCrashRelease).orElse(status));
+                .map(
+                        status ->
+                                release.finalPosition()
+                                        .map(status::withCrashRelease)
+                                        .orElse(status));
     }
 
-    /** Whether this member can be expected to report its WAL position without an operator. */
+    /** Whether this member can be expected to report its WAL position in an election. */
     private static boolean isRecovering(Situation s) {
         boolean refusesDaemon =
                 s.local().state() == MemberState.RUNNING
@@ -69,7 +73,8 @@ public final class ElectionReports {
                         || s.memory().leader().handover().isPresent()
                         || refusesDaemon;
         boolean underWay = s.action().isPresent() || s.local().postmasterAlive();
-        boolean willStart = s.view().isPresent() && !Maintenance.leavesPostgresToOperator(s);
+        // Also in maintenance mode: another member can see its end first, and run the election.
+        boolean willStart = s.view().isPresent();
         return s.myWal().isEmpty()
                 && s.local().systemId().isPresent()
                 && (underWay || willStart)

@@ -94,15 +94,23 @@ public final class Handovers {
                         || s.leadingStill() && s.hasOwnTerm() && !s.local().standbyConfigured());
     }
 
+    /** The release of the lease after a clean shutdown at this position, if that is known. */
+    public static Effect.Release release(Situation s, Optional<Lsn> position) {
+        return new Effect.Release(
+                position, position.flatMap(at -> FinalPositions.afterShutdown(s, at)));
+    }
+
     /**
      * The status that a release leaves behind. It tells the other members that they need not wait
-     * for this one to stop writing.
+     * for this one to stop writing, or to recover.
      *
      * @param position known after a clean shutdown
      */
     static Optional<ClusterStatus> lastStatus(Situation s, Optional<Lsn> position) {
         Optional<Term> ended =
-                s.term().filter(term -> s.isThisMember(term.leader()) && !s.mayTakeWrites());
+                s.term()
+                        .filter(term -> s.isThisMember(term.leader()) && !s.mayTakeWrites())
+                        .filter(term -> !Maintenance.releasesWithoutGivingUp(s));
         if (position.isEmpty() && ended.isEmpty()) {
             return Optional.empty();
         }

@@ -49,7 +49,7 @@ public record LeaderStatus(
                         currentSite(s),
                         SlotRules.current(s),
                         Maintenance.unfencedInStatus(s),
-                        CrashReleases.published(s).filter(any -> !s.primary()),
+                        FinalPositions.kept(s),
                         archive(s)));
     }
 

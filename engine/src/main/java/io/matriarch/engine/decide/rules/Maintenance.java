@@ -123,6 +123,19 @@ public final class Maintenance {
         return s.paused();
     }
 
+    /**
+     * The leader releases its lease only because it runs no primary. It may still have commits that
+     * no other member has, so the election after maintenance mode waits for its recovery.
+     */
+    static boolean releasesWithoutGivingUp(Situation s) {
+        return s.paused() && s.handover().isEmpty();
+    }
+
+    /** No election runs by itself, so the waits of the next one have not begun. */
+    public static boolean postponesElection(Situation s) {
+        return s.paused();
+    }
+
     /** Only the candidate of a request is promoted, so that request must stay until then. */
     public static boolean requiresCandidate(Situation s) {
         return s.paused();

@@ -219,7 +219,7 @@ public final class Reasons {
 
     Reason belowFinalPosition(String leader, Lsn end, Lsn position) {
         String sentence =
-                "the WAL of %s ends at %s, but the crashed leader %s has WAL up to %s"
+                "the WAL of %s ends at %s, but the former leader %s has WAL up to %s"
                         .formatted(member, position, leader, end);
         return new Reason(
                 Kind.LAG,

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
  * The time without a leader, and the waits within it. All times are monotonic nanoseconds.
  *
  * @param freeSince since when every read of the DCS has shown no leader
+ * @param electionSince the same, but no earlier than the end of maintenance mode
  * @param incompleteSince since when members have been missing, if this daemon has never seen a
  *     leader or the DCS is empty
  * @param dcsMissedAt when the DCS last failed to respond
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
  */
 public record Vacancy(
         OptionalLong freeSince,
+        OptionalLong electionSince,
         OptionalLong incompleteSince,
         OptionalLong dcsMissedAt,
         Map<String, Long> deferredSince,
@@ -30,6 +32,7 @@ public record Vacancy(
     /** The state of a daemon that has just started. */
     public static final Vacancy NONE =
             new Vacancy(
+                    OptionalLong.empty(),
                     OptionalLong.empty(),
                     OptionalLong.empty(),
                     OptionalLong.empty(),
@@ -50,8 +53,12 @@ public record Vacancy(
         fetchingSince = Map.copyOf(fetchingSince);
     }
 
-    /** Takes note of the situation's view of the DCS. */
-    public Vacancy update(Situation s, boolean wasPrimary) {
+    /**
+     * Takes note of the situation's view of the DCS.
+     *
+     * @param postponed no election runs by itself
+     */
+    public Vacancy update(Situation s, boolean wasPrimary, boolean postponed) {
         boolean free = s.view().filter(ClusterView::isUnlocked).isPresent();
         boolean incomplete =
                 free
@@ -62,6 +69,7 @@ public record Vacancy(
         boolean waitsGoOn = (free || s.named()) && !s.primary();
         return new Vacancy(
                 s.since(freeSince, free),
+                s.since(electionSince, free && !postponed),
                 s.since(incompleteSince, incomplete),
                 s.view().isEmpty() ? OptionalLong.of(s.now()) : dcsMissedAt,
                 waitsGoOn ? deferredSince : Map.of(),
@@ -116,13 +124,15 @@ public record Vacancy(
     /** Starts the wait for each of these members, unless it has begun. */
     public Vacancy deferringTo(List<String> members, long now) {
         Map<String, Long> since = started(deferredSince, members, now);
-        return new Vacancy(freeSince, incompleteSince, dcsMissedAt, since, fetchingSince);
+        return new Vacancy(
+                freeSince, electionSince, incompleteSince, dcsMissedAt, since, fetchingSince);
     }
 
     /** Starts the catch-up from a member, unless it has begun. */
     public Vacancy fetchingFrom(String member, long now) {
         Map<String, Long> since = started(fetchingSince, List.of(member), now);
-        return new Vacancy(freeSince, incompleteSince, dcsMissedAt, deferredSince, since);
+        return new Vacancy(
+                freeSince, electionSince, incompleteSince, dcsMissedAt, deferredSince, since);
     }
 
     private static Map<String, Long> started(

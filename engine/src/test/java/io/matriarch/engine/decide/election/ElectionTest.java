@@ -519,7 +519,8 @@ class ElectionTest {
             handover =
                     Optional.of(
                             new Ballot.Handover(
-                                    new CrashRelease(1, "c", successor, end),
+                                    new CrashRelease(
+                                            1, "c", Optional.empty(), Optional.of(successor), end),
                                     true,
                                     leaderResponds));
             return this;

@@ -189,7 +189,13 @@ class CrashHandoverRulesTest {
     @Test
     void theLeaseIsReleasedAtOnceIfTheSuccessorHasAllWal() {
         Situation s = stopped(crashed(), new ActionResult.EndOfWal(FINAL));
-        CrashRelease release = new CrashRelease(s.term().orElseThrow().number(), "a", "b", FINAL);
+        CrashRelease release =
+                new CrashRelease(
+                        s.term().orElseThrow().number(),
+                        "a",
+                        Optional.of(s.memory().terms().memberId()),
+                        Optional.of("b"),
+                        FINAL);
 
         assertThat(Decider.decide(s).effects())
                 .containsExactly(

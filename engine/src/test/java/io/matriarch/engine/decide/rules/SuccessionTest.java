@@ -273,10 +273,15 @@ class SuccessionTest {
                                 member(),
                                 crashed().remembering(startFailed),
                                 crashed().storeDown(),
-                                crashed().paused(),
                                 member().local(Situations.empty()),
                                 member().local(Situations.mute())))
                 .noneMatch(SuccessionTest::isRecovering);
+    }
+
+    /** Another member can read the end of maintenance mode first. */
+    @Test
+    void aMemberThatMaintenanceModeKeepsStoppedIsRecovering() {
+        assertThat(isRecovering(crashed().paused())).isTrue();
     }
 
     @Test

@@ -40,6 +40,7 @@ class SynchronousRulesTest {
                                                             - Duration.ofMinutes(2).toNanos()),
                                             OptionalLong.empty(),
                                             OptionalLong.empty(),
+                                            OptionalLong.empty(),
                                             Map.of(),
                                             Map.of())));
 
