@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.Signals;
+import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A standby with the nofailover tag has commits that the only candidate lacks. */
+/** A standby with the nofailover tag, or a former leader, has commits that a candidate lacks. */
 @Tag("real")
 @Tag("long")
 class CatchUpTest {
@@ -51,6 +52,33 @@ class CatchUpTest {
     @Test
     void theCandidateFetchesMissingCommitsInQuorumMode() throws Exception {
         fetchesCommitsThatTheOtherStandbyAcknowledged(Plans.quorum());
+    }
+
+    @Test
+    void aStandbyWaitsForTheFormerLeaderIfTheSuccessorIsLost() throws Exception {
+        Node former = cluster.start(Plans.asynchronous());
+        Node successor = cluster.others(former).getFirst();
+        Node lagging = cluster.others(former).getLast();
+        long receiver = lagging.disconnectFrom(former);
+        former.commitRows("missing");
+        former.execute("alter system set shared_preload_libraries = 'not_installed'");
+        cluster.lab()
+                .rest()
+                .switchover(cluster.lab().member(former.name()), former.name(), successor.name());
+        cluster.awaitPrimary(List.of(successor));
+        cluster.await(
+                "a renewal by the successor",
+                () -> !cluster.dcs().get("status").contains("matriarch_released_term"));
+
+        successor.kill();
+        Signals.thaw(receiver);
+
+        cluster.await(
+                "the election",
+                () -> lagging.isPrimary() || !lagging.logLines("but the former leader").isEmpty());
+        Files.writeString(former.dataDirectory().resolve("postgresql.auto.conf"), "");
+        assertThat(cluster.awaitPrimary(List.of(former, lagging)).rows("missing"))
+                .isEqualTo(TestCluster.ROWS);
     }
 
     /** A member with the nofailover tag becomes synchronous only if no other standby streams. */

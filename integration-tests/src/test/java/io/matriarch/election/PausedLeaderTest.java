@@ -3,6 +3,7 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.Signals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The daemon of the leader is stopped in maintenance mode, and then the cluster is resumed. */
+/** The leader's daemon or PostgreSQL ends in maintenance mode, and then the cluster is resumed. */
 @Tag("real")
 @Tag("long")
 class PausedLeaderTest {
@@ -43,6 +44,22 @@ class PausedLeaderTest {
 
         assertThat(cluster.awaitPrimary(cluster.others(primary)).rows("old"))
                 .isEqualTo(TestCluster.ROWS);
+    }
+
+    @Test
+    void anAsynchronousStandbyWaitsForAPrimaryThatHasCrashed() throws Exception {
+        Node primary = cluster.start(Plans.asynchronous().withMembers(2));
+        Node standby = cluster.others(primary).getFirst();
+        cluster.setPaused(true, cluster.nodes());
+        long receiver = standby.disconnectFrom(primary);
+        primary.commitRows("unsent");
+        primary.killPostmaster();
+        cluster.dcs().awaitNoLeader();
+        Signals.thaw(receiver);
+
+        cluster.setPaused(false, cluster.nodes());
+
+        assertThat(cluster.awaitHealthy().rows("unsent")).isEqualTo(TestCluster.ROWS);
     }
 
     /** The new daemon has seen neither maintenance mode nor the leader key. */

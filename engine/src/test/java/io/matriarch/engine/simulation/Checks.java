@@ -52,7 +52,9 @@ final class Checks {
         watch(cluster, new GuardianChecks(cluster, leases));
         cluster.observe(new AgreementChecks(cluster));
         cluster.observe(new PromotionDelayCheck(cluster.world()));
-        watch(cluster, new CrashHandoverChecks(cluster, elections));
+        FinalPositionCheck finalPosition = new FinalPositionCheck(cluster, elections);
+        watch(cluster, finalPosition);
+        watch(cluster, new CrashHandoverChecks(cluster, finalPosition));
         return new Checks(splitBrain, ledger, verdicts);
     }
 

@@ -8,8 +8,8 @@ import java.util.Optional;
  * Judges crash handovers by the simulated servers.
  *
  * <ul>
- *   <li>S9: the lease is released only after a standby has all WAL of the crashed leader. While
- *       that leader responds and has its data, no member is promoted without that WAL.
+ *   <li>S9: the lease is released only after a standby has all WAL of the crashed leader. {@link
+ *       FinalPositionCheck} judges the elections after that.
  *   <li>H1: a handover needs the setting and a long recovery, and no member may run Patroni.
  *   <li>H2: the member that took over does not hand over again soon.
  *   <li>H3: after a completed handover, the former primary needs no rewind or base backup.
@@ -21,7 +21,7 @@ final class CrashHandoverChecks implements Observer, World.Watcher {
 
     private final Cluster cluster;
     private final World world;
-    private final Elections elections;
+    private final FinalPositionCheck finalPosition;
 
     /** The leader that has stopped its recovery, and has neither released nor started since. */
     private Optional<Attempt> attempt = Optional.empty();
@@ -32,8 +32,6 @@ final class CrashHandoverChecks implements Observer, World.Watcher {
     /** The release that no promotion has followed yet. */
     private Optional<Release> released = Optional.empty();
 
-    private boolean respondedAtElection;
-
     /** The last handover, while the member that took over keeps the lease. */
     private Optional<Takeover> takeover = Optional.empty();
 
@@ -43,10 +41,10 @@ final class CrashHandoverChecks implements Observer, World.Watcher {
 
     private record Takeover(Release release, Node primary, boolean complete) {}
 
-    CrashHandoverChecks(Cluster cluster, Elections elections) {
+    CrashHandoverChecks(Cluster cluster, FinalPositionCheck finalPosition) {
         this.cluster = cluster;
         this.world = cluster.world();
-        this.elections = elections;
+        this.finalPosition = finalPosition;
     }
 
     @Override
@@ -125,8 +123,6 @@ final class CrashHandoverChecks implements Observer, World.Watcher {
             attempt = Optional.empty();
         } else if (operation.proves() > 0 && operation.holderBefore().isEmpty()) {
             attempt = attempt.filter(it -> it.leader() == node);
-            respondedAtElection =
-                    released.filter(it -> elections.responds(node, it.leader())).isPresent();
         }
     }
 
@@ -151,41 +147,13 @@ final class CrashHandoverChecks implements Observer, World.Watcher {
         }
         leader.reaches(HandoverStep.RELEASED);
         released = Optional.of(new Release(leader, WalEnd.of(leader.server()), world.nanos()));
-    }
-
-    @Override
-    public void promotes(Node node) {
-        released.filter(it -> !WalEnd.of(node.server()).contains(it.end()))
-                .filter(it -> isPromised(it, node))
-                .ifPresent(
-                        it ->
-                                world.violated(
-                                        "S9",
-                                        "%s is promoted without the WAL that %s has handed over: %s"
-                                                .formatted(
-                                                        node.name(),
-                                                        it.leader().name(),
-                                                        cluster.fleet().describe())));
-    }
-
-    private boolean isPromised(Release release, Node winner) {
-        return respondedAtElection
-                && elections.responds(winner, release.leader())
-                && isIntact(release)
-                && !elections.isForced(winner)
-                && !winner.isPeer();
-    }
-
-    private boolean isIntact(Release release) {
-        return !release.leader().wasReplacedSince(release.at())
-                && cluster.store().rolledBackAt() < release.at()
-                && !cluster.store().followedWithin(world.nanos() - release.at());
+        finalPosition.handedOver(leader, WalEnd.of(leader.server()));
     }
 
     @Override
     public void discardsWal(Node node, Server source) {
         takeover.filter(it -> it.complete() && it.release().leader() == node)
-                .filter(it -> isIntact(it.release()))
+                .filter(it -> finalPosition.isIntact(node, it.release().at()))
                 .ifPresent(
                         it ->
                                 world.violated(

@@ -160,7 +160,7 @@ final class Elections implements Observer {
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
         if (operation.verb() == StoreCall.Verb.RELEASE && operation.applied()) {
-            recovering.forget();
+            recovering.released(node);
         }
         if (operation.proves() == 0) {
             return;

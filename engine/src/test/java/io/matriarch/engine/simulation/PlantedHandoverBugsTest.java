@@ -21,6 +21,7 @@ import io.matriarch.engine.port.WalOffer;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Value;
 import java.io.IOException;
@@ -36,8 +37,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each check of {@link CrashHandoverChecks} catches a planted bug. */
+/** Each check of a handover, and of the wait for a crashed leader, catches a planted bug. */
 @Tag("slow")
 class PlantedHandoverBugsTest {
     @BeforeAll
@@ -69,6 +72,33 @@ class PlantedHandoverBugsTest {
     void s9TheFinalPositionIsNotPublished() throws IOException {
         assertThat(violation(file("loses-its-successor"), withoutCrashRelease()))
                 .contains("S9", "c is promoted without the WAL");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "crash-handover-loses-its-successor-after-the-promotion, a",
+        "switchover-loses-its-successor-before-the-promotion, a",
+        "switchover-loses-its-successor-after-the-promotion, a",
+        "shutdown-loses-its-successor-after-the-promotion, a",
+        "second-handover-loses-its-successor, b"
+    })
+    void s9OnlyACrashHandoverHasAFinalPositionAndOnlyUntilThePromotion(String name, String leader)
+            throws IOException {
+        assertThat(violation(scenario(name), withoutInStatus("matriarch_final_position")))
+                .contains("S9", "is promoted without the WAL that " + leader);
+    }
+
+    @Test
+    void s4ALeaderThatWasStoppedInMaintenanceModeIsNotAwaited() throws IOException {
+        Cluster.Wrapping bug =
+                new Cluster.Wrapping() {
+                    @Override
+                    public PeerPort peers(Node node, PeerPort port) {
+                        return new NeverRecovering(port);
+                    }
+                };
+        assertThat(violation(scenario("leader-crashes-in-maintenance-mode"), bug))
+                .contains("S4", "it could reach a");
     }
 
     @Test
@@ -106,8 +136,11 @@ class PlantedHandoverBugsTest {
     }
 
     private static Scenario file(String name) throws IOException {
-        return Scenario.read(
-                Path.of("src/test/resources/scenarios/crash-handover-" + name + ".scenario"));
+        return scenario("crash-handover-" + name);
+    }
+
+    private static Scenario scenario(String name) throws IOException {
+        return Scenario.read(Path.of("src/test/resources/scenarios/" + name + ".scenario"));
     }
 
     private static String violation(Scenario scenario, Cluster.Wrapping bug) {
@@ -128,10 +161,14 @@ class PlantedHandoverBugsTest {
     }
 
     private static Cluster.Wrapping withoutCrashRelease() {
+        return withoutInStatus("matriarch_crash_handover");
+    }
+
+    private static Cluster.Wrapping withoutInStatus(String field) {
         return new Cluster.Wrapping() {
             @Override
             public StorePort store(Node node, StorePort port) {
-                return new PlainRelease(port);
+                return new IncompleteStatus(port, field);
             }
         };
     }
@@ -228,8 +265,35 @@ class PlantedHandoverBugsTest {
         }
     }
 
-    /** Releases the lease with a status that lacks the record of the crash handover. */
-    private record PlainRelease(StorePort port) implements StorePort {
+    /** No response says that its member is recovering. */
+    private record NeverRecovering(PeerPort port) implements PeerPort {
+        @Override
+        public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
+            port.probe(member, budget, response -> to.accept(response.map(this::deny)));
+        }
+
+        private PeerStatus deny(PeerStatus status) {
+            return Records.with(
+                    status,
+                    "election",
+                    status.election().map(it -> Records.with(it, "recovering", false)));
+        }
+
+        @Override
+        public void offerWal(
+                Member standby, WalOffer offer, Duration budget, Consumer<Optional<String>> to) {
+            port.offerWal(standby, offer, budget, to);
+        }
+
+        @Override
+        public void plead(
+                String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
+            port.plead(apiUrl, question, budget, to);
+        }
+    }
+
+    /** Renews and releases the lease with a status that lacks a field. */
+    private record IncompleteStatus(StorePort port, String field) implements StorePort {
         @Override
         public DcsTraits traits() {
             return port.traits();
@@ -249,7 +313,7 @@ class PlantedHandoverBugsTest {
             port.submit(lane, budget, (dcs, deadline) -> call.apply(plain(dcs), deadline), to);
         }
 
-        private static Dcs plain(Dcs dcs) {
+        private Dcs plain(Dcs dcs) {
             return (Dcs)
                     Proxy.newProxyInstance(
                             Dcs.class.getClassLoader(),
@@ -260,6 +324,15 @@ class PlantedHandoverBugsTest {
                                             ((Optional<?>) arguments[1])
                                                     .map(it -> plain((Value) it));
                                 }
+                                for (int i = 0; i < method.getParameterCount(); i++) {
+                                    if (arguments[i] instanceof LeaderUpdate update) {
+                                        arguments[i] =
+                                                Records.with(
+                                                        update,
+                                                        "status",
+                                                        update.status().map(this::plain));
+                                    }
+                                }
                                 try {
                                     return method.invoke(dcs, arguments);
                                 } catch (InvocationTargetException e) {
@@ -268,9 +341,8 @@ class PlantedHandoverBugsTest {
                             });
         }
 
-        private static Value plain(Value status) {
-            return new Value(
-                    status.text().replace("matriarch_crash_handover", "unknown"), Map.of());
+        private Value plain(Value status) {
+            return new Value(status.text().replace(field, "unknown"), Map.of());
         }
     }
 }

@@ -70,6 +70,7 @@ final class RandomSchedule {
         ReachabilitySeeds.planFaults(setup.noise(), generator, duration);
         LeaseSeeds.planFaults(cluster, generator, setup.noise(), duration);
         CrashSeeds.planFaults(cluster, generator, setup.noise(), duration);
+        FormerLeaderSeeds.planFaults(generator, setup.noise(), duration);
         generator.runFor(duration);
         generator.inject(FaultKinds.END);
     }

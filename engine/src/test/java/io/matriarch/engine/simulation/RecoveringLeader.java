@@ -5,6 +5,7 @@ import io.matriarch.engine.model.ClusterView;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Follows the last primary after a crash. In asynchronous mode, an election must wait for it. */
 final class RecoveringLeader {
@@ -14,7 +15,12 @@ final class RecoveringLeader {
     private final Cluster cluster;
     private Optional<Node> last = Optional.empty();
 
-    private long leaseHeldAt;
+    /** The limit of the wait counts from the last time with a lease or in maintenance mode. */
+    private long limitFrom;
+
+    /** Since when maintenance mode has kept the last primary from running, until it runs again. */
+    private OptionalLong keptDownSince = OptionalLong.empty();
+
     private long notRecoveringAt;
 
     RecoveringLeader(Cluster cluster) {
@@ -25,20 +31,44 @@ final class RecoveringLeader {
     void update() {
         long now = cluster.world().nanos();
         if (cluster.store().holder().isPresent()) {
-            leaseHeldAt = now;
+            limitFrom = now;
             Optional<Node> primary = cluster.servingPrimary();
             if (primary.isPresent()) {
                 last = primary;
             }
         }
-        if (last.filter(RecoveringLeader::isRecovering).isEmpty()) {
+        boolean paused = cluster.store().pausedWithin(0);
+        if (paused) {
+            limitFrom = now;
+        }
+        if (last.filter(RecoveringLeader::isDownOrStarting).isEmpty()) {
+            keptDownSince = OptionalLong.empty();
+        } else if (paused && keptDownSince.isEmpty()) {
+            keptDownSince = OptionalLong.of(now);
+        }
+        if (last.filter(this::isRecovering).isEmpty()) {
             notRecoveringAt = now;
         }
     }
 
-    private static boolean isRecovering(Node node) {
+    private static boolean isDownOrStarting(Node node) {
+        Server.Phase phase = node.server().phase();
+        return phase == Server.Phase.DOWN || phase == Server.Phase.STARTING;
+    }
+
+    /** Its daemon starts PostgreSQL as soon as it reads that maintenance mode is over. */
+    private boolean willStart(Node node) {
+        return keptDownSince.isPresent()
+                && node.server().hasData()
+                && !node.wasReplacedSince(keptDownSince.getAsLong())
+                && !node.isLeaving()
+                && !node.mayNotReachStore(MARGIN)
+                && cluster.store().state() == StoreService.State.HEALTHY;
+    }
+
+    private boolean isRecovering(Node node) {
         return node.isDaemonRunning()
-                && node.server().isRecoveringPrimary()
+                && (node.server().isRecoveringPrimary() || willStart(node))
                 && !node.server().hang().isOn()
                 && !hasFailedStart(node);
     }
@@ -49,7 +79,19 @@ final class RecoveringLeader {
                 || node.server().startCrashedAt().stream().anyMatch(node::isOlderThan);
     }
 
-    /** The lease was released or acquired, so the last primary is no longer the last leader. */
+    /** A leader that releases the lease only because of maintenance mode has not given up. */
+    void released(Node node) {
+        boolean crashedInPause =
+                node.seesPause()
+                        && last.equals(Optional.of(node))
+                        && node.server().phase() == Server.Phase.DOWN
+                        && ClusterCodec.view(cluster.store().snapshot()).failover().isEmpty();
+        if (!crashedInPause) {
+            forget();
+        }
+    }
+
+    /** The last primary is no longer the last leader. */
     void forget() {
         last = Optional.empty();
     }
@@ -59,7 +101,7 @@ final class RecoveringLeader {
         StoreService store = cluster.store();
         long limitBegan =
                 cluster.world().nanos() + MARGIN - winner.setting("primary_start_timeout");
-        boolean timeLeft = leaseHeldAt > limitBegan || !winner.isOlderThan(limitBegan);
+        boolean timeLeft = limitFrom > limitBegan || !winner.isOlderThan(limitBegan);
         ClusterView view = ClusterCodec.view(store.snapshot());
         boolean waits =
                 timeLeft
