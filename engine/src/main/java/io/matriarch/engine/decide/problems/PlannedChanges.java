@@ -127,10 +127,13 @@ public final class PlannedChanges {
                 .isPresent();
     }
 
-    /** A leader that was fenced is stopped too, but its lease has expired instead. */
+    /**
+     * A leader that was fenced is stopped too, but its lease has expired instead. In maintenance
+     * mode, no leader is fenced, and a release leaves no mark.
+     */
     private static boolean hasLastLeaderStopped(Situation s) {
         return Problems.lastLeader(s)
-                .filter(s::hasReleased)
+                .filter(name -> s.hasReleased(name) || s.settings().pause())
                 .filter(name -> phase(s, s.member(name)) == Phase.ANNOUNCED)
                 .isPresent();
     }
