@@ -254,7 +254,7 @@ final class ChainCluster {
 
     /** How many crash handovers the members have logged. */
     int handovers() throws IOException {
-        return logLines("handed over to ");
+        return logLines(" crashed and handed over");
     }
 
     int rewinds() throws IOException {

@@ -192,7 +192,7 @@ final class ChainRunner implements AutoCloseable {
         }
     }
 
-    /** A status of 503 is no refusal: the request can still take effect. */
+    /** A request whose status is unknown can still take effect, so it is not skipped. */
     private void request(Node node, String path, String body) throws Exception {
         // A daemon that has just been started does not respond yet.
         if (!cluster.within(ELECTION, () -> node.status("/cluster") == 200)) {
@@ -200,7 +200,7 @@ final class ChainRunner implements AutoCloseable {
         }
         HttpResponse<String> response = node.request("POST", path, body);
         String text = "HTTP " + response.statusCode() + " " + response.body().strip();
-        if (response.statusCode() / 100 == 4) {
+        if (response.statusCode() != 200 && !text.contains("status unknown")) {
             throw new SkippedException(text);
         }
         log(text);

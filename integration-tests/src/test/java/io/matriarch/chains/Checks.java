@@ -51,12 +51,18 @@ record Checks(ChainCluster cluster, Node primary, Duration patience) {
             violations.add(node.name() + " does not replay the WAL of " + primary.name());
             current.remove(node);
         }
+        // A read on the primary sets hint bits. Their full-page images would repair the standbys.
+        Map<String, Map<String, String>> standbys = new TreeMap<>();
+        current.remove(primary);
+        for (Node node : current) {
+            standbys.put(node.name(), tables(cluster.port(node)));
+            violations.addAll(corruption(node.name(), cluster.port(node)));
+        }
+        Map<String, String> expected = tables(cluster.port(primary));
+        standbys.forEach((name, actual) -> violations.addAll(differences(expected, name, actual)));
+        violations.addAll(corruption(primary.name(), cluster.port(primary)));
         if (cluster.mode.isSynchronous()) {
             violations.addAll(lostCommits(acknowledged));
-        }
-        for (Node node : current) {
-            violations.addAll(differentRows(node));
-            violations.addAll(corruption(node));
         }
         violations.addAll(incompleteArchive());
         violations.addAll(disorderedHistories());
@@ -66,18 +72,13 @@ record Checks(ChainCluster cluster, Node primary, Duration patience) {
         }
     }
 
-    List<String> lostCommits(List<Commit> acknowledged) throws SQLException {
+    private List<String> lostCommits(List<Commit> acknowledged) throws SQLException {
         return new CommitHistory(acknowledged)
                 .losses(Set.copyOf(primary.column(CommitWriter.SELECT_IDS)));
     }
 
-    List<String> differentRows(Node node) throws Exception {
-        return node == primary ? List.of() : differentRows(node.name(), cluster.port(node));
-    }
-
-    private List<String> differentRows(String server, int port) throws Exception {
-        Map<String, String> expected = tables(cluster.port(primary));
-        Map<String, String> actual = tables(port);
+    private List<String> differences(
+            Map<String, String> expected, String server, Map<String, String> actual) {
         Set<String> names = new TreeSet<>(expected.keySet());
         names.addAll(actual.keySet());
         return names.stream()
@@ -108,10 +109,6 @@ record Checks(ChainCluster cluster, Node primary, Duration patience) {
         return tables;
     }
 
-    List<String> corruption(Node node) throws Exception {
-        return corruption(node.name(), cluster.port(node));
-    }
-
     /** Checks each heap and each index, also those of the catalog. */
     private List<String> corruption(String server, int port) throws Exception {
         UpgradeLab.Command amcheck =
@@ -128,7 +125,7 @@ record Checks(ChainCluster cluster, Node primary, Duration patience) {
     }
 
     /** Timelines and switchpoints rise in each history file of the members and of the archive. */
-    List<String> disorderedHistories() throws IOException {
+    private List<String> disorderedHistories() throws IOException {
         List<Path> files = new ArrayList<>(cluster.repository.historyFiles());
         for (Node node : cluster.nodes()) {
             files.addAll(files(node.dataDirectory().resolve("pg_wal"), ".history"));
@@ -218,7 +215,12 @@ record Checks(ChainCluster cluster, Node primary, Duration patience) {
                         "the oldest backup does not recover: "
                                 + excerpt(log.subList(Math.max(0, log.size() - 6), log.size())));
             }
-            List<String> violations = new ArrayList<>(differentRows("the restored server", port));
+            List<String> violations =
+                    new ArrayList<>(
+                            differences(
+                                    tables(cluster.port(primary)),
+                                    "the restored server",
+                                    tables(port)));
             violations.addAll(corruption("the restored server", port));
             return violations;
         } finally {
