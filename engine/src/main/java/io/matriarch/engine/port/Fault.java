@@ -23,6 +23,7 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         REPLAY_CONFLICT,
         STALLED_RESTORE_COMMAND,
         PROMOTION_AWAITS_ARCHIVE,
+        OVERRIDDEN_ARCHIVING,
         OLD_TRANSACTION_IDS,
         EXPIRED_PASSWORD,
         EXPIRING_CERTIFICATE,

@@ -113,6 +113,44 @@ enum FaultQuery {
             ORDER BY blocks DESC, c.xact_start LIMIT 1
             """),
 
+    /**
+     * A value counts from when it is in postgresql.auto.conf until it is no longer in effect. The
+     * daemon writes the member's configuration to {@code config_file}. A library takes the place of
+     * the command. The values are left out, because they can contain secrets.
+     */
+    OVERRIDDEN_ARCHIVING(
+            Fault.Kind.OVERRIDDEN_ARCHIVING,
+            Servers.ALL,
+            """
+            , archiving AS (
+                SELECT name, sourcefile, seqno, CASE WHEN name <> 'archive_mode' THEN setting
+                                                     WHEN setting ~* '^(on|true|yes|1)$' THEN 'on'
+                                                     WHEN setting ~* '^(off|false|no|0)$' THEN 'off'
+                                                     ELSE lower(setting) END AS value
+                FROM (SELECT lower(name) AS name, sourcefile, seqno, setting FROM pg_file_settings
+                      UNION ALL
+                      SELECT name, sourcefile, NULL, reset_val FROM pg_settings) s
+                WHERE name IN ('archive_command', 'archive_library', 'archive_mode')),
+            configured AS (
+                SELECT name, value FROM archiving
+                WHERE seqno IS NOT NULL AND sourcefile = current_setting('config_file')
+                  AND length(value) > 0),
+            overridden AS (
+                SELECT a.name, bool_or(a.seqno IS NOT NULL) AS in_file
+                FROM archiving a LEFT JOIN configured c USING (name)
+                WHERE a.sourcefile LIKE '%/postgresql.auto.conf'
+                  AND COALESCE(a.value <> c.value,
+                               a.name = 'archive_library' AND length(a.value) > 0
+                               AND EXISTS (SELECT FROM configured WHERE name = 'archive_command'))
+                GROUP BY a.name)
+            SELECT string_agg(name || CASE
+                       WHEN in_file THEN ' in postgresql.auto.conf differs from the configuration'
+                       WHEN name = 'archive_mode' THEN ' was reset, but needs a restart'
+                       ELSE ' was reset, but needs a reload' END, '; ' ORDER BY name),
+                   string_agg('ALTER SYSTEM RESET ' || name, '; ' ORDER BY name)
+            FROM overridden HAVING count(*) > 0
+            """),
+
     /** The limit is the default of {@code vacuum_failsafe_age}. */
     OLD_TRANSACTION_IDS(
             Fault.Kind.OLD_TRANSACTION_IDS,

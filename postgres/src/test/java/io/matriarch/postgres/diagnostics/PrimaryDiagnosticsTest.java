@@ -223,6 +223,50 @@ class PrimaryDiagnosticsTest {
     }
 
     @Test
+    void overriddenArchivingIsAFaultUntilTheResetIsInEffect() throws Exception {
+        node.sql("ALTER SYSTEM SET archive_command = 'true'");
+        node.sql("ALTER SYSTEM SET archive_mode = 'yes'");
+        assertThat(overriddenArchiving()).isEmpty();
+
+        set("archive_command", "/bin/true hush");
+        assertThat(awaitFault())
+                .isEqualTo(
+                        new Fault(
+                                Fault.Kind.OVERRIDDEN_ARCHIVING,
+                                "archive_command in postgresql.auto.conf differs from the configuration",
+                                Optional.of("ALTER SYSTEM RESET archive_command")));
+        node.sql("ALTER SYSTEM RESET archive_command");
+        assertThat(overriddenArchiving()).contains("archive_command was reset, but needs a reload");
+        node.sql("SELECT pg_reload_conf()");
+        awaitEmpty(node, found -> found.faults().stream().findFirst());
+
+        node.sql("ALTER SYSTEM SET archive_mode = off");
+        node.mustRun(STOP);
+        node.mustRun(START);
+        node.sql("ALTER SYSTEM RESET archive_mode");
+        set("work_mem", "5MB");
+        assertThat(overriddenArchiving()).contains("archive_mode was reset, but needs a restart");
+        node.mustRun(STOP);
+        node.mustRun(START);
+        assertThat(overriddenArchiving()).isEmpty();
+    }
+
+    @Test
+    void anArchiveLibraryOverridesTheConfiguredCommand() throws Exception {
+        Files.writeString(
+                node.data().resolve("postgresql.auto.conf"), "archive_library = 'other'\n");
+        assertThat(overriddenArchiving().orElseThrow()).startsWith("archive_library in");
+    }
+
+    private Optional<String> overriddenArchiving() throws Exception {
+        try (Connection connection = node.connect()) {
+            return FaultQuery.OVERRIDDEN_ARCHIVING
+                    .run(connection, new String[0])
+                    .map(Fault::evidence);
+        }
+    }
+
+    @Test
     void everyFaultQueryRunsAndFindsNothingOnAHealthyServer() throws Exception {
         try (Connection connection = node.connect()) {
             for (FaultQuery query : FaultQuery.values()) {

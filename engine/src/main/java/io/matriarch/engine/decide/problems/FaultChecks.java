@@ -5,6 +5,8 @@ import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.port.Fault;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The problem and the remedy for each {@link Fault} of this member. */
 final class FaultChecks {
@@ -46,6 +48,7 @@ final class FaultChecks {
             case STALLED_RESTORE_COMMAND -> ArchiveChecks.stalledStandby(name);
             case PROMOTION_AWAITS_ARCHIVE ->
                     ArchiveChecks.stalledPromotion(name, fault.fix().orElseThrow());
+            case OVERRIDDEN_ARCHIVING -> overriddenArchiving(fault);
             case OLD_TRANSACTION_IDS -> wraparound();
             case EXPIRED_PASSWORD -> expiredPassword(fault);
             case EXPIRING_CERTIFICATE -> renewal(ProblemCode.CERTIFICATE_EXPIRING, "expires soon");
@@ -169,6 +172,26 @@ final class FaultChecks {
                                 .formatted(name)),
                 fault,
                 "wait for that transaction, or terminate its session; to make PostgreSQL cancel such queries by itself, set max_standby_streaming_delay to a short time such as 30s (-1 means no limit)");
+    }
+
+    /** ALTER SYSTEM cannot share a query with another statement. */
+    private Finding overriddenArchiving(Fault fault) {
+        String resets =
+                Stream.of(fault.fix().orElseThrow().split("; "))
+                        .map(statement -> Commands.sql(s, statement))
+                        .collect(Collectors.joining(" && "));
+        return Finding.of(
+                        ProblemCode.ARCHIVING_OVERRIDDEN,
+                        "ALTER SYSTEM overrides the WAL archiving of %s, so %s"
+                                .formatted(
+                                        name,
+                                        s.primary()
+                                                ? "its WAL may not reach the archive"
+                                                : "WAL may not reach the archive after its promotion"))
+                .withRemedy(
+                        "reset the parameter on %s, and reload; archive_mode also needs a restart. To keep the new value, set it with \"matriarchctl edit-config\" or in the member's file%s"
+                                .formatted(name, GeneratedCluster.USE_APPLY),
+                        resets + " && " + Commands.reload(s));
     }
 
     private Finding wraparound() {

@@ -669,6 +669,10 @@ class ProblemChecksTest {
                         "critical primary_read_only",
                         "--command 'FIX \"$x\"'"),
                 fault(
+                        Fault.Kind.OVERRIDDEN_ARCHIVING,
+                        "warning archiving_overridden",
+                        "--command 'FIX \"$x\"' && matriarchctl reload demo a"),
+                fault(
                         Fault.Kind.NO_FREE_CONNECTION,
                         "critical connections_exhausted",
                         "max_connections"),
