@@ -1190,13 +1190,24 @@ components:
       properties:
         state: {type: string, enum: [unknown, no_backup, first_backup_running, restorable]}
         checked_at: {type: string, description: When the repository was listed.}
-        restorable_from: {type: string, description: The earliest target time of a restore. The latest is the end of the WAL archive.}
+        restorable_from: {type: string, description: 'The start of the newest recovery window. Without windows, the WAL after it was not checked.'}
+        windows:
+          type: array
+          description: The ranges that can be restored, oldest first. WAL is missing between them. Present only with pgBackRest.
+          items:
+            type: object
+            required: [from, to_lsn, archived_at]
+            properties:
+              from: {type: string, description: The earliest target time.}
+              to_lsn: {type: string, description: The end of the last WAL segment.}
+              archived_at: {type: string, description: When the repository got that segment. Its last commit is earlier.}
+        archive_gap: {type: string, description: 'Why the newest backup does not, or may not, reach the present data.'}
         newest_backup: {type: string, description: The name of the newest usable backup.}
         newest_backup_at: {type: string, description: When that backup was finished.}
         newest_listed_backup: {type: string, description: 'The name of the newest backup, even if it is on another timeline. full_backup_due is outdated if the repository has a newer one.'}
         error: {type: string, description: Why a repository could not be read.}
         tablespace_gap: {type: boolean, description: Present if a tablespace was created after the oldest backup.}
-        backup_due: {type: boolean, description: Present if the newest backup lacks a tablespace.}
+        backup_due: {type: boolean, description: 'Present if the newest backup lacks a tablespace, or if WAL after its start is missing.'}
         full_backup_due: {type: boolean, description: 'There is no usable backup, or none since the last restore --promote or --rollback.'}
         testable: {type: boolean, description: A restore test can be run.}
         test_interval: {type: integer, description: The leader's restore.test_interval in seconds.}

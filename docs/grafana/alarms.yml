@@ -123,6 +123,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: WAL archiving of cluster {{ $labels.scope }} fails or falls behind.
+      - alert: ArchiveIsIncomplete
+        expr: max by (scope) (matriarch_problem{code=~"archive_gap|archiving_overridden"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The WAL archive of cluster {{ $labels.scope }} has a gap, or ALTER SYSTEM overrides archiving.
       - alert: BackupRepositoryFull
         expr: max by (scope) (matriarch_problem{code="backup_repository_full"}) == 1
         for: 1m

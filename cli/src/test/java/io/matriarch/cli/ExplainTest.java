@@ -12,6 +12,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What people read of a member's explanation, and dry runs. */
 class ExplainTest {
@@ -72,6 +74,31 @@ class ExplainTest {
         assertThat(ctl.run("", "explain", "--format", "json").out()).isEqualTo(TOLD + "\n");
         assertThat(ctl.run("", "explain", "-f", "tsv").out())
                 .endsWith("\npg3\tfalse\tfalse\t9\t1\tnofailover\tpg3 is tagged\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    "restorable_from": "A", "windows": [W1]                     | You can restore to any time from A to LSN 0/1 (archived at B). The
+                    "restorable_from": "C", "windows": [W1, W2]                 | only from A to LSN 0/1 (archived at B), and from C to LSN 0/2 (archived at D). The
+                    "restorable_from": "A", "windows": [W1], "archive_gap": "G" | only from A to LSN 0/1 (archived at B). Later commits cannot be restored: G.
+                    "windows": [], "archive_gap": "G"                           | Nothing can be restored
+                    "restorable_from": "A"                                      | You can restore from A on, if the WAL archive is complete
+                    "archive_gap": "G"                                          | It is not known what can be restored: G.
+                    """)
+    void promisesOnlyTheKnownRecoveryWindows(String fields, String expected) {
+        String window = "{\"from\": \"%s\", \"to_lsn\": \"%s\", \"archived_at\": \"%s\"}";
+        String backups =
+                fields.replace("W1", window.formatted("A", "0/1", "B"))
+                        .replace("W2", window.formatted("C", "0/2", "D"));
+        ctl.answers(
+                "GET /explain",
+                200,
+                "{\"backups\": {\"state\": \"restorable\", %s}, %s"
+                        .formatted(backups, TOLD.substring(1)));
+        assertThat(ctl.run("", "explain").out().replaceAll("\\s+", " ")).contains(expected);
     }
 
     @Test

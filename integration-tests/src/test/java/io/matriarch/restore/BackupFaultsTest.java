@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("long")
 class BackupFaultsTest {
-    private static final String WINDOW = "You can restore to any time from";
+    private static final String WINDOW = "You can restore ";
     private static final String SKIPPED = "No restore test was run";
 
     @RegisterExtension final RestoreLab lab = new RestoreLab();
@@ -56,6 +56,42 @@ class BackupFaultsTest {
                         leader.request("GET", "/patroni", "")
                                 .body()
                                 .contains("\"full_backup_due\": false"));
+    }
+
+    @Test
+    void walThatAnOverrideHasSkippedMakesABackupDue() throws Exception {
+        Node leader = lab.start(LabBackupTool.PGBACKREST, 15, 1);
+        awaitWindow(leader);
+        assertThat(runBackupJob(leader)).contains("No backup is due");
+
+        leader.execute("alter system set archive_command = '/bin/true'");
+        leader.execute("select pg_reload_conf()");
+        awaitOnly(leader, "archiving_overridden");
+        leader.execute("insert into orders values (0)");
+        String skipped = leader.value("select pg_walfile_name(pg_switch_wal())");
+        assertThat(Operator.unwrapped(awaitOnly(leader, "archiving_overridden", "archive_gap")))
+                .contains("Later commits cannot be restored", skipped)
+                .doesNotContain("any time");
+        assertThat(runBackupJob(leader)).contains("A backup is due, but ALTER SYSTEM");
+
+        // Without the segment, no member can close the gap.
+        Files.delete(leader.dataDirectory().resolve("pg_wal").resolve(skipped));
+        leader.execute("alter system reset archive_command");
+        lab.members.ctl("reload", "demo", "--force").succeed();
+        awaitOnly(leader, "archive_gap");
+        assertThat(runBackupJob(leader)).doesNotContain("is due");
+        assertThat(Operator.unwrapped(awaitOnly(leader)))
+                .containsPattern("you can restore only from .*, and from ");
+        assertThat(runBackupJob(leader)).contains("No backup is due");
+    }
+
+    /** The daily backup is half a day away. */
+    private String runBackupJob(Node leader) throws Exception {
+        return lab.on(
+                leader,
+                "matriarchctl --members 127.0.0.1:"
+                        + cluster.lab().member(leader.name()).restPort()
+                        + " backup-if-due demo --pgbackrest-config $PGBACKREST_CONFIG --hour $((($(date +%-H) + 12) % 24)) 2>&1 || true");
     }
 
     @Test

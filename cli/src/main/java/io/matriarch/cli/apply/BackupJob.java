@@ -10,6 +10,9 @@ import io.matriarch.engine.api.BackupsDocument;
 import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
+import io.matriarch.engine.client.RestResponse;
+import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.restore.PgBackRestInfo;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -61,6 +64,7 @@ public record BackupJob(
                 surroundings.console().line("A backup is already running.");
                 return Verdict.DONE;
             }
+            requestListing();
             List<StatusDocument> statuses = statuses(surroundings.console()::errorLine);
             Optional<String> type =
                     listing.due(
@@ -72,10 +76,43 @@ public record BackupJob(
                 forgetFailures();
                 return Verdict.DONE;
             }
+            refuseWithoutArchiving(statuses);
             return take(type.get(), timeline(statuses));
         } catch (IOException e) {
             throw new CtlError("Could not run pgbackrest: " + ErrorText.of(e), e);
         }
+    }
+
+    /** The leader's last listing can be as old as the timer's interval. Explaining renews it. */
+    private void requestListing() {
+        AtOnce.ask(
+                members,
+                member -> {
+                    if (status(member, any -> {}).flatMap(BackupJob::backups).isPresent()) {
+                        return get(member, "/explain", surroundings.console()::errorLine);
+                    }
+                    return Optional.empty();
+                });
+    }
+
+    /** Such a backup would fail, and its failures would delay the backup after the repair. */
+    private static void refuseWithoutArchiving(List<StatusDocument> statuses) {
+        Optional<Problem> override =
+                statuses.stream()
+                        .filter(status -> backups(status).isPresent())
+                        .flatMap(status -> status.matriarch().orElseThrow().problems().stream())
+                        .filter(problem -> problem.is(ProblemCode.ARCHIVING_OVERRIDDEN))
+                        .findFirst();
+        if (override.isPresent()) {
+            throw new CtlError(
+                    "A backup is due, but %s; see \"matriarchctl explain\""
+                            .formatted(override.get().summary()));
+        }
+    }
+
+    /** Only the leader has them. */
+    private static Optional<BackupsDocument> backups(StatusDocument status) {
+        return status.matriarch().flatMap(StatusDocument.Extension::backups);
     }
 
     /** Tells the leader, which can only list the repository. S3 has no such limit. */
@@ -175,14 +212,13 @@ public record BackupJob(
     }
 
     /**
-     * Only the cluster knows of a promoted restore, or a new tablespace, after its newest backup.
+     * Only the leader knows of a promoted restore, a new tablespace or missing WAL after the newest
+     * backup. The repository alone does not show which WAL is lost, and which is still to come.
      */
     private static Map<String, String> outdatedBackups(List<StatusDocument> statuses) {
         Map<String, String> types = new HashMap<>();
         for (BackupsDocument backups :
-                statuses.stream()
-                        .flatMap(it -> it.matriarch().flatMap(own -> own.backups()).stream())
-                        .toList()) {
+                statuses.stream().flatMap(it -> backups(it).stream()).toList()) {
             if (backups.fullBackupDue() || backups.backupDue().orElse(false)) {
                 backups.newestListedBackup()
                         .ifPresent(
@@ -201,9 +237,14 @@ public record BackupJob(
     }
 
     private Optional<StatusDocument> status(RoutedMember member, Consumer<String> warnings) {
+        return get(member, "/patroni", warnings).flatMap(it -> it.as(StatusDocument.class));
+    }
+
+    private Optional<RestResponse> get(
+            RoutedMember member, String path, Consumer<String> warnings) {
         String url = (member.tls() ? "https://" : "http://") + member.rest();
         try {
-            return session.api().get(url, "/patroni", MemberApi.SHORT).as(StatusDocument.class);
+            return Optional.of(session.api().get(url, path, MemberApi.SHORT));
         } catch (NoResponseException e) {
             warnings.accept("Warning: %s does not respond: %s".formatted(url, e.getMessage()));
             return Optional.empty();

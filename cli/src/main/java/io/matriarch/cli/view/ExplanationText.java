@@ -8,22 +8,12 @@ import io.matriarch.engine.model.ProblemCode;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The text of {@code matriarchctl explain}. */
 public record ExplanationText(ExplanationDocument document, Clock clock) {
     private static final String INDENT = "    ";
-
-    /** The problems that limit what can be restored. */
-    private static final Map<ProblemCode, String> RESTORE_DOUBTS =
-            Map.of(
-                    ProblemCode.ARCHIVER_FAILING, "the archive lacks the latest WAL",
-                    ProblemCode.ARCHIVE_LAGGING, "the archive lacks the latest WAL",
-                    ProblemCode.ARCHIVE_GAP, "the archive may have a gap",
-                    ProblemCode.BACKUP_DAMAGED, "the newest backup has damaged pages",
-                    ProblemCode.RESTORE_TEST_FAILED, "the last restore test has failed");
 
     /**
      * @param member the only candidate to show
@@ -82,44 +72,8 @@ public record ExplanationText(ExplanationDocument document, Clock clock) {
     }
 
     private String backups(BackupsDocument backups) {
-        String window =
-                switch (backups.state()) {
-                    case "restorable" ->
-                            "You can restore to any time from %s to the end of the WAL archive. The newest backup, %s, was finished at %s."
-                                    .formatted(
-                                            time(backups.restorableFrom().orElse("")),
-                                            backups.newestBackup().orElse(""),
-                                            time(backups.newestBackupAt().orElse("")));
-                    case "first_backup_running" ->
-                            "Nothing can be restored yet: the first backup is running.";
-                    case "no_backup" -> "Nothing can be restored: the cluster has no backup.";
-                    default ->
-                            "It is not known what can be restored: "
-                                    + backups.error()
-                                            .orElse("the backup tool cannot list its backups")
-                                    + ".";
-                };
-        if (backups.tablespaceGap().orElse(false)) {
-            window +=
-                    " Only a rebuild can restore to a time between a CREATE TABLESPACE and the next backup.";
-        }
-        List<String> doubts =
-                document.problems().orElse(List.of()).stream()
-                        .flatMap(
-                                problem ->
-                                        RESTORE_DOUBTS.entrySet().stream()
-                                                .filter(it -> problem.is(it.getKey())))
-                        .map(Map.Entry::getValue)
-                        .distinct()
-                        .toList();
-        if (backups.restorableFrom().isPresent() && !doubts.isEmpty()) {
-            return window
-                    + " But %s, so do not rely on this.".formatted(String.join(", and ", doubts));
-        }
-        return window
-                + backups.testedAt()
-                        .map(at -> " A restore last succeeded at " + time(at) + ".")
-                        .orElse(" No restore has been tested.");
+        return new RecoveryWindowText(backups, document.problems().orElse(List.of()), this::time)
+                .text();
     }
 
     private static void addSites(List<String> lines, ExplanationDocument.Sites losses) {

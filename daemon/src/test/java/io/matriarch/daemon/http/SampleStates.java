@@ -30,6 +30,7 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.SynchronousStandbys;
+import io.matriarch.engine.port.WalCoverage;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -81,7 +82,15 @@ public final class SampleStates {
                             List.of(),
                             Optional.of("20261123-020000F"),
                             Optional.empty(),
-                            new BackupState.Flaws(Optional.empty(), List.of("16390"), true, false)),
+                            new BackupState.Flaws(Optional.empty(), List.of("16390"), true, false),
+                            new WalCoverage.Listed(
+                                    List.of(
+                                            new WalCoverage.RecoveryWindow(
+                                                    TIME.minusSeconds(7200),
+                                                    Lsn.parse("0/9000000"),
+                                                    TIME.minusSeconds(60))),
+                                    Optional.of("WAL segment 000000010000000000000009"),
+                                    false)),
                     Optional.of(TIME),
                     Duration.ZERO);
     private static final long GIGABYTE = 1L << 30;

@@ -118,11 +118,14 @@ public final class MemberMetrics {
         MetricsText.Family oldest =
                 text.gauge(
                         "matriarch_backup_oldest_timestamp_seconds",
-                        "Epoch seconds at which the oldest usable backup was finished, 0 if there is none. Reported by the leader only.");
-        known.ifPresent(
-                it ->
-                        oldest.sample(
-                                it.window().map(BackupState.Window::oldest).orElse(Instant.EPOCH)));
+                        "Epoch seconds at which the oldest backup of the newest recovery window was finished, 0 if there is none. Reported by the leader only.");
+        known.ifPresent(it -> oldest.sample(it.restorableFrom().orElse(Instant.EPOCH)));
+        MetricsText.Family end =
+                text.gauge(
+                        "matriarch_backup_window_end_timestamp_seconds",
+                        "Epoch seconds at which the last WAL segment of the newest recovery window was archived. Reported by the leader only, with pgBackRest.");
+        known.flatMap(BackupState.Listing::newestWindow)
+                .ifPresent(it -> end.sample(it.archivedAt()));
         MetricsText.Family damaged =
                 text.gauge(
                         "matriarch_backup_damaged",

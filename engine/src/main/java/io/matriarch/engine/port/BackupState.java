@@ -1,6 +1,7 @@
 package io.matriarch.engine.port;
 
 import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.port.WalCoverage.RecoveryWindow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -75,7 +76,8 @@ public record BackupState(
             List<String> deleted,
             Optional<String> newestListed,
             Optional<String> rejected,
-            Flaws flaws) {
+            Flaws flaws,
+            WalCoverage wal) {
         public static Listing unknown(Optional<String> error) {
             return new Listing(
                     Phase.UNKNOWN,
@@ -84,8 +86,51 @@ public record BackupState(
                     List.of(),
                     Optional.empty(),
                     Optional.empty(),
-                    Flaws.NONE);
+                    Flaws.NONE,
+                    WalCoverage.UNLISTED);
         }
+
+        /** The start of the newest recovery window. No known gap lies between it and its end. */
+        public Optional<Instant> restorableFrom() {
+            return switch (wal) {
+                case WalCoverage.Unlisted _ -> window.map(Window::oldest);
+                case WalCoverage.Unreliable _ -> Optional.empty();
+                case WalCoverage.Listed _ -> newestWindow().map(RecoveryWindow::from);
+            };
+        }
+
+        /** Empty unless the WAL was listed. */
+        public Optional<RecoveryWindow> newestWindow() {
+            return wal instanceof WalCoverage.Listed listed
+                    ? listed.windows().reversed().stream().findFirst()
+                    : Optional.empty();
+        }
+
+        /** The files without which the newest backup cannot reach the present data. */
+        public Optional<String> missingWal() {
+            return wal instanceof WalCoverage.Listed listed ? listed.gap() : Optional.empty();
+        }
+    }
+
+    /**
+     * Withdraws the windows that this gap makes doubtful. A listing of the WAL shows missing files
+     * by itself, but not that another cluster has written them.
+     */
+    public BackupState with(ArchiveGap gap) {
+        if (listing.wal instanceof WalCoverage.Listed && gap.cause() != ArchiveGap.Cause.CONFLICT) {
+            return this;
+        }
+        Listing doubtful =
+                new Listing(
+                        listing.phase,
+                        listing.window,
+                        listing.error,
+                        listing.deleted,
+                        listing.newestListed,
+                        listing.rejected,
+                        listing.flaws,
+                        new WalCoverage.Unreliable(gap.detail()));
+        return new BackupState(config, listedAt, doubtful, lastCutover, unchangedFor);
     }
 
     /**

@@ -110,7 +110,9 @@ final class ProblemMonitor {
 
     /** May be called from any thread. */
     Optional<BackupState> backups() {
-        return diagnostics.flatMap(DiagnosticsPort::backups);
+        return diagnostics
+                .flatMap(DiagnosticsPort::backups)
+                .map(backups -> server.archiveGap().map(backups::with).orElse(backups));
     }
 
     /** May be called from any thread. */

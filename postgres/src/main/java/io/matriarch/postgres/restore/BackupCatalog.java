@@ -5,9 +5,9 @@ import io.matriarch.engine.port.BackupState.Flaws;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.BackupState.Phase;
 import io.matriarch.engine.port.BackupState.Window;
+import io.matriarch.engine.port.WalCoverage;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Finds the oldest and the newest usable backup in a repository, and their flaws. Not thread-safe.
+ * Finds the oldest and the newest usable backup in a repository, their flaws, and how far the WAL
+ * leads from them. It serves one timeline. Not thread-safe.
  */
 final class BackupCatalog {
     /** A finished backup never changes, and Barman needs a call for each one. */
@@ -26,12 +27,21 @@ final class BackupCatalog {
     /** With the details, which need another call. */
     private final Map<String, Backup> described = new HashMap<>();
 
+    private final WalCoverageCheck wal;
+
+    BackupCatalog(WalCoverageCheck wal) {
+        this.wal = wal;
+    }
+
     /**
      * @param objection why a backup does not count
      * @param tablespaces the OIDs of those that the cluster has now
      */
     Listing list(
-            BackupTool tool, Function<Backup, Optional<String>> objection, Set<String> tablespaces)
+            BackupTool tool,
+            Function<Backup, Optional<String>> objection,
+            Set<String> tablespaces,
+            WalCoverageCheck.Server server)
             throws IOException {
         Optional<List<String>> listed = tool.labels();
         if (listed.isEmpty()) {
@@ -62,11 +72,11 @@ final class BackupCatalog {
                     deleted,
                     newestListed,
                     rejected,
-                    Flaws.NONE);
+                    Flaws.NONE,
+                    WalCoverage.UNLISTED);
         }
         Optional<Damage> damage = damage(tool, newest.get(), labels, objection);
-        Collections.reverse(labels);
-        Backup oldest = firstUsable(tool, labels, objection).orElseThrow();
+        Backup oldest = firstUsable(tool, labels.reversed(), objection).orElseThrow();
         Window window =
                 new Window(oldest.finishedAt(), newest.get().finishedAt(), newest.get().label());
         return new Listing(
@@ -80,7 +90,20 @@ final class BackupCatalog {
                         damage,
                         lacking(tool, newest.get(), tablespaces),
                         !lacking(tool, oldest, tablespaces).isEmpty(),
-                        tool.isNearlyFull()));
+                        tool.isNearlyFull()),
+                tool instanceof PgBackRest pgBackRest
+                        ? wal.run(pgBackRest, usable(tool, labels, objection), server)
+                        : WalCoverage.UNLISTED);
+    }
+
+    private List<Backup> usable(
+            BackupTool tool, List<String> labels, Function<Backup, Optional<String>> objection)
+            throws IOException {
+        List<Backup> usable = new ArrayList<>();
+        for (String label : labels) {
+            firstUsable(tool, List.of(label), objection).ifPresent(usable::add);
+        }
+        return usable;
     }
 
     /**

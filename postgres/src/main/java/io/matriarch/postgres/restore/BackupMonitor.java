@@ -1,10 +1,12 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.port.WalCoverage;
 import io.matriarch.postgres.os.BackgroundCheck;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Installation;
@@ -52,7 +54,11 @@ public final class BackupMonitor implements AutoCloseable {
     private Cancellation current = new Cancellation();
     private volatile Optional<BackupState> state = Optional.empty();
     private Optional<Subject> subject = Optional.empty();
-    private BackupCatalog catalog = new BackupCatalog();
+    private BackupCatalog catalog = newCatalog();
+
+    /** The furthest position at which the server was seen as the primary of the subject. */
+    private Lsn flushed = Lsn.ZERO;
+
     private long listedAt;
     private long phaseSince;
 
@@ -109,19 +115,30 @@ public final class BackupMonitor implements AutoCloseable {
                 && backups.listing().deleted().isEmpty()
                 && !backups.listing().flaws().nearlyFull()
                 && backups.listing().flaws().newTablespaces().isEmpty()
-                && !backups.needsFullBackup();
+                && !backups.needsFullBackup()
+                && backups.listing().missingWal().isEmpty()
+                && !(backups.listing().wal() instanceof WalCoverage.Listed wal && wal.unsettled());
+    }
+
+    private static BackupCatalog newCatalog() {
+        return new BackupCatalog(new WalCoverageCheck(System::nanoTime));
     }
 
     private synchronized CompletableFuture<Void> listAfter(Duration interval) {
-        Optional<Subject> now = currentSubject();
+        MemberReport report = member.get();
+        Optional<Subject> now = currentSubject(report);
         if (!now.equals(subject)) {
             // A promotion changes the timeline, and a listing for the former one can take minutes.
             current.cancel();
             current = new Cancellation();
             subject = now;
             state = Optional.empty();
-            catalog = new BackupCatalog();
+            catalog = newCatalog();
+            flushed = Lsn.ZERO;
         }
+        report.local()
+                .flatMap(LocalState::status)
+                .ifPresent(it -> flushed = flushed.max(it.position()));
         if (now.isEmpty()
                 || closed
                 || state.isPresent() && System.nanoTime() - listedAt < interval.toNanos()) {
@@ -129,17 +146,17 @@ public final class BackupMonitor implements AutoCloseable {
         }
         BackupCatalog used = catalog;
         Cancellation cancellation = current;
+        Lsn position = flushed;
         return listing.start(
                         () -> {
-                            list(now.get(), used, cancellation);
+                            list(now.get(), position, used, cancellation);
                             return null;
                         })
                 .copy();
     }
 
     /** A leader whose PostgreSQL does not respond keeps the subject that it had. */
-    private Optional<Subject> currentSubject() {
-        MemberReport report = member.get();
+    private Optional<Subject> currentSubject(MemberReport report) {
         return config.get()
                 .filter(any -> report.holdsLease())
                 .flatMap(
@@ -165,7 +182,8 @@ public final class BackupMonitor implements AutoCloseable {
                                                                 status.timeline())));
     }
 
-    private void list(Subject cluster, BackupCatalog used, Cancellation cancellation) {
+    private void list(
+            Subject cluster, Lsn position, BackupCatalog used, Cancellation cancellation) {
         try {
             ProgramRunner programs =
                     ProgramRunner.ofRestore(
@@ -178,7 +196,9 @@ public final class BackupMonitor implements AutoCloseable {
                     used.list(
                             BackupTool.of(cluster.config, programs),
                             backup -> backup.objection(cluster.major, cluster.systemId, branch),
-                            tablespaces());
+                            tablespaces(),
+                            new WalCoverageCheck.Server(
+                                    installation.get().dataPath(), branch, position));
             publish(
                     cluster,
                     found,

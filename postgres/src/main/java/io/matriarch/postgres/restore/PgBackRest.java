@@ -66,6 +66,11 @@ final class PgBackRest implements BackupTool {
                 Stream.concat(Stream.of("--stanza=" + stanza), Stream.of(arguments)).toList());
     }
 
+    /** The output of a command that only reads the repository. */
+    String query(String... arguments) throws IOException {
+        return programs.query(words(arguments));
+    }
+
     private Fields info(String... options) throws IOException {
         List<String> words = words("info", "--output=json", "--log-level-console=error");
         words.addAll(List.of(options));
@@ -73,7 +78,7 @@ final class PgBackRest implements BackupTool {
     }
 
     /** The output of {@code info}, as of the last call of {@link #labels}. */
-    private Fields overview() throws IOException {
+    Fields overview() throws IOException {
         if (overview.isEmpty()) {
             overview = Optional.of(info());
         }

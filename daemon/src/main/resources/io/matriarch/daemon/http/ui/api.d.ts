@@ -20,6 +20,8 @@ interface Overview {
 interface Backups {
   state: "unknown" | "no_backup" | "first_backup_running" | "restorable";
   restorable_from?: string;
+  windows?: { from: string; to_lsn: string; archived_at: string }[];
+  archive_gap?: string;
   newest_backup_at?: string;
   error?: string;
   tested_at?: string;

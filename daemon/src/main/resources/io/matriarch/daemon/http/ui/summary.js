@@ -92,12 +92,19 @@ function dcs({ dcs_reachable, dcs_seen_at, reported_by }, now) {
  * @param {Backups} backups
  * @param {number} now
  */
-function backups({ state, restorable_from, newest_backup_at, error, tested_at }, now) {
+function backups({ state, restorable_from, windows, archive_gap, newest_backup_at, error, tested_at }, now) {
   const title = "Point-in-time recovery";
   const tested = tested_at ? `last restored ${age(tested_at, now)} ago` : "no restore has been tested";
   if (restorable_from && newest_backup_at) {
-    const span = [`From ${moment(restorable_from, now)}`, element("small", "to the end of the WAL archive")];
-    return figure(title, span, `newest backup ${age(newest_backup_at, now)} ago · ${tested}`);
+    const newest = windows?.at(-1);
+    const end = newest ? `to the WAL archived ${age(newest.archived_at, now)} ago` : "if the WAL archive is complete";
+    const span = [`From ${moment(restorable_from, now)}`, element("small", end)];
+    return archive_gap
+      ? figure(title, [icon("warning"), ...span], "a gap in the WAL archive follows")
+      : figure(title, span, `newest backup ${age(newest_backup_at, now)} ago · ${tested}`);
+  }
+  if (state === "restorable") {
+    return figure(title, [icon("warning"), windows ? "Not possible" : "Unknown"], "the WAL archive is incomplete");
   }
   if (state === "unknown") {
     return error

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds backups that are missing, too old or damaged, and a repository that cannot be read. */
+/** Finds missing, old or damaged backups, missing WAL, and a repository that cannot be read. */
 record BackupChecks(Situation s, BackupState backups) {
     /** A first backup that takes longer may hang. */
     private static final Duration FIRST_BACKUP_LIMIT = Duration.ofDays(1);
@@ -22,6 +22,7 @@ record BackupChecks(Situation s, BackupState backups) {
         }
         return Stream.of(
                         full(),
+                        backups.listing().missingWal().map(this::gap),
                         missing().or(this::newTablespace).or(this::tooOld),
                         backups.listing().flaws().damage().map(this::damaged))
                 .flatMap(Optional::stream)
@@ -37,6 +38,21 @@ record BackupChecks(Situation s, BackupState backups) {
                                         "the backup timer has found less than 5% of its disk free; on a full disk, backups and WAL archiving fail")
                                 .withRemedy(ArchiveChecks.FREE_THE_REPOSITORY))
                 .filter(any -> backups.listing().flaws().nearlyFull());
+    }
+
+    private Finding gap(String files) {
+        return Finding.of(
+                        ProblemCode.ARCHIVE_GAP,
+                        "the WAL archive has a gap, so no backup can restore the newest commits")
+                .about(s.me().name())
+                .withEvidence(
+                        "the repository lacks %s, and the newest backup, %s, began before that"
+                                .formatted(
+                                        files,
+                                        backups.listing().window().orElseThrow().newestLabel()))
+                .withRemedy(
+                        "make sure that archive_command on %s writes to this repository, and take a backup; with the section \"backup\" in cluster.yml, the timer starts one within 5 minutes"
+                                .formatted(s.me().name()));
     }
 
     private Optional<Finding> newTablespace() {

@@ -42,13 +42,14 @@ public final class ProblemTracker {
         List<Finding> findings = new ArrayList<>();
         findings.addAll(new DcsChecks(s, facts.dcs()).check());
         CrossSiteChecks.check(s).ifPresent(findings::add);
+        // Of two findings of a gap, the first one is reported, and this one has the exact cause.
+        ArchiveChecks.check(facts).ifPresent(findings::add);
         Optional<BackupState> backups = facts.backups().filter(any -> !s.namesOtherLeader());
         backups.ifPresent(it -> findings.addAll(new BackupChecks(s, it).check()));
         RestoreTestChecks.check(s, backups).ifPresent(findings::add);
         findings.addAll(new AvailabilityChecks(facts).check());
         findings.addAll(new CommitChecks(facts).check());
         findings.addAll(new DiskChecks(facts).check());
-        ArchiveChecks.check(facts).ifPresent(findings::add);
         findings.addAll(new FaultChecks(facts).check());
         findings.addAll(new ReplicationChecks(facts).check());
         findings.addAll(LogicalSlotChecks.check(s));

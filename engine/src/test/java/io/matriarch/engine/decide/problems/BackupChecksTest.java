@@ -4,12 +4,17 @@ import static io.matriarch.engine.decide.problems.Incident.onPrimary;
 import static io.matriarch.engine.decide.problems.Incident.onReplica;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.api.BackupsDocument;
 import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Records;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.BackupState;
 import io.matriarch.engine.port.BackupState.Listing;
 import io.matriarch.engine.port.BackupState.Phase;
+import io.matriarch.engine.port.WalCoverage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,7 +45,8 @@ class BackupChecksTest {
                 List.of(deleted),
                 Optional.empty(),
                 Optional.empty(),
-                BackupState.Flaws.NONE);
+                BackupState.Flaws.NONE,
+                WalCoverage.UNLISTED);
     }
 
     static Listing with(BackupState.Flaws flaws) {
@@ -153,6 +159,45 @@ class BackupChecksTest {
         Listing old = Records.with(listing(Phase.RESTORABLE, 49, null), "flaws", damaged().flaws());
         assertThat(codes(onPrimary().backups(state(old, 48, 0, 0))))
                 .isEqualTo("backup_too_old backup_damaged");
+    }
+
+    private static BackupState withWal(WalCoverage wal) {
+        return state(Records.with(listing(Phase.RESTORABLE, 1, null), "wal", wal), 48, 0, 0);
+    }
+
+    private static WalCoverage twoWindows(Optional<String> gap) {
+        return new WalCoverage.Listed(
+                List.of(
+                        new WalCoverage.RecoveryWindow(ago(500), new Lsn(1), ago(9)),
+                        new WalCoverage.RecoveryWindow(ago(1), new Lsn(2), NOW)),
+                gap,
+                false);
+    }
+
+    @Test
+    void onlyAGapAfterTheNewestBackupIsAProblemAndMakesABackupDue() {
+        BackupState earlier = withWal(twoWindows(Optional.empty()));
+        assertThat(codes(onPrimary().backups(earlier))).isEmpty();
+        assertThat(BackupsDocument.of(earlier, Settings.defaults()).backupDue()).isEmpty();
+        assertThat(earlier.listing().restorableFrom()).contains(ago(1));
+
+        BackupState later = withWal(twoWindows(Optional.of("WAL segment 7")));
+        assertThat(codes(onPrimary().backups(later))).isEqualTo("archive_gap");
+        assertThat(BackupsDocument.of(later, Settings.defaults()).backupDue()).contains(true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, LOST, false", "true, LOST, true", "true, CONFLICT, false"})
+    void aReportedGapWithdrawsAWindowThatNoListingConfirms(
+            boolean listed, ArchiveGap.Cause cause, boolean stays) {
+        BackupState backups = withWal(listed ? twoWindows(Optional.empty()) : WalCoverage.UNLISTED);
+        assertThat(backups.listing().restorableFrom()).isPresent();
+        assertThat(
+                        backups.with(new ArchiveGap(cause, 2, "", ""))
+                                .listing()
+                                .restorableFrom()
+                                .isPresent())
+                .isEqualTo(stays);
     }
 
     @Test
