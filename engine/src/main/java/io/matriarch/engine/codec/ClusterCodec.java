@@ -2,9 +2,9 @@ package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.CrossSiteMode;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SyncState;
@@ -44,10 +44,10 @@ public final class ClusterCodec {
     /** A field of {@code /status}: see {@link ClusterStatus.Unfenced}. */
     static final String UNFENCED = "matriarch_unfenced";
 
-    /** A field of {@code /status}: a {@link CrashRelease} that names a successor. */
+    /** A field of {@code /status}: a {@link FinalPosition} that names a successor. */
     static final String CRASH_RELEASE = "matriarch_crash_handover";
 
-    /** A field of {@code /status}: any other {@link CrashRelease}. */
+    /** A field of {@code /status}: any other {@link FinalPosition}. */
     static final String FINAL_POSITION = "matriarch_final_position";
 
     private static final Parsed<Map.Entry<String, String>, Member> MEMBERS =
@@ -201,8 +201,8 @@ public final class ClusterCodec {
             fields.put(UNFENCED, unfenced);
             flat.put(UNFENCED, Json.compact(unfenced));
         }
-        if (status.crashRelease().isPresent()) {
-            CrashRelease release = status.crashRelease().get();
+        if (status.finalPosition().isPresent()) {
+            FinalPosition release = status.finalPosition().get();
             String key = release.successor().isPresent() ? CRASH_RELEASE : FINAL_POSITION;
             Map<String, Object> values = TermCodec.values(release);
             fields.put(key, values);

@@ -1,8 +1,8 @@
 package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.Branch;
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
@@ -102,7 +102,7 @@ public final class TermCodec {
         return values;
     }
 
-    static Map<String, Object> values(CrashRelease release) {
+    static Map<String, Object> values(FinalPosition release) {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("term", release.term());
         values.put("leader", release.leader());
@@ -125,14 +125,14 @@ public final class TermCodec {
                 .flatMap(b -> fields.position("wal_end").map(e -> new WalPosition(b, e)));
     }
 
-    static Optional<CrashRelease> crashRelease(Fields fields) {
+    static Optional<FinalPosition> finalPosition(Fields fields) {
         Optional<Long> term = fields.number("term");
         Optional<String> leader = fields.text("leader");
         Optional<String> id = fields.text("leader_id");
         Optional<String> successor = fields.text("successor");
         return wal(fields)
                 .filter(any -> term.isPresent() && leader.isPresent())
-                .map(end -> new CrashRelease(term.get(), leader.get(), id, successor, end));
+                .map(end -> new FinalPosition(term.get(), leader.get(), id, successor, end));
     }
 
     private static Map<String, Object> values(Branch branch) {

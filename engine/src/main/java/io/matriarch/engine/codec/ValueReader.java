@@ -98,7 +98,7 @@ final class ValueReader {
                                                                         fields,
                                                                         ClusterCodec
                                                                                 .FINAL_POSITION))
-                                                .flatMap(TermCodec::crashRelease),
+                                                .flatMap(TermCodec::finalPosition),
                                         object(fields, ArchiveProgressCodec.KEY)
                                                 .flatMap(ArchiveProgressCodec::read)))
                 .orElse(ClusterStatus.NONE);

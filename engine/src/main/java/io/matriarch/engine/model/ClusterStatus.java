@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param currentSite the site of the last leader that had one
  * @param logicalSlots what a successor needs for the logical consumers
  * @param unfenced a copy from the term, for members that never read the key of that leader
- * @param crashRelease present from a crash handover until the next leader runs a primary
+ * @param finalPosition present from a handover until a second member has reached it
  * @param archive published by a primary that archives its WAL
  */
 public record ClusterStatus(
@@ -32,7 +32,7 @@ public record ClusterStatus(
         Optional<String> currentSite,
         LogicalSlots logicalSlots,
         Optional<Unfenced> unfenced,
-        Optional<CrashRelease> crashRelease,
+        Optional<FinalPosition> finalPosition,
         Optional<ArchiveProgress> archive) {
 
     /** The leader of this term has turned its fencing off for maintenance mode. */
@@ -72,7 +72,7 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease,
+                finalPosition,
                 archive);
     }
 
@@ -90,7 +90,7 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease,
+                finalPosition,
                 archive.map(
                         it -> it.advancedTo(newer.getOrDefault(ArchiveProgress.SLOT, Lsn.ZERO))));
     }
@@ -106,7 +106,7 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease,
+                finalPosition,
                 archive);
     }
 
@@ -122,7 +122,7 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease,
+                finalPosition,
                 archive);
     }
 
@@ -138,12 +138,12 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 unfenced,
-                crashRelease,
+                finalPosition,
                 archive);
     }
 
-    /** The same status after a crash handover. */
-    public ClusterStatus withCrashRelease(CrashRelease release) {
+    /** The same status after a handover. */
+    public ClusterStatus withFinalPosition(FinalPosition release) {
         return new ClusterStatus(
                 optime,
                 slots,
@@ -170,7 +170,7 @@ public record ClusterStatus(
                 currentSite,
                 logicalSlots,
                 Optional.empty(),
-                crashRelease,
+                finalPosition,
                 archive);
     }
 }

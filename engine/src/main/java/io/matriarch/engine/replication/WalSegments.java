@@ -1,21 +1,38 @@
 package io.matriarch.engine.replication;
 
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
  * The names and numbers of the WAL segments that a recovery of this branch reads.
  *
+ * @param switchpoints all that are known; the branch keeps only the newest
  * @param size of a segment, in bytes
  */
-public record WalSegments(Branch branch, long size) {
+public record WalSegments(Branch branch, List<Branch.Switchpoint> switchpoints, long size) {
     private static final long BYTES_PER_LOG = 1L << 32;
+
+    public WalSegments(Branch branch, long size) {
+        this(branch, branch.switchpoints(), size);
+    }
+
+    /** The segments of a timeline with this history file. */
+    public static WalSegments of(int timeline, List<HistoryLine> history, long size) {
+        return new WalSegments(
+                Branch.of(timeline, history),
+                history.stream()
+                        .map(line -> new Branch.Switchpoint(line.timeline(), line.switchedAt()))
+                        .toList(),
+                size);
+    }
 
     /** The timeline in the name of any file of the WAL archive. */
     public static int timelineOf(String name) {
-        return Integer.parseInt(name, 0, 8, 16);
+        return Integer.parseUnsignedInt(name, 0, 8, 16);
     }
 
     /** The name of a segment on the given timeline. */
@@ -25,15 +42,17 @@ public record WalSegments(Branch branch, long size) {
                 Locale.ROOT, "%08X%08X%08X", timeline, number / perLog, number % perLog);
     }
 
-    /** The segment with a switchpoint belongs to the child timeline. */
     public String name(long number) {
-        int timeline =
-                branch.switchpoints().stream()
-                        .filter(point -> number < number(point.end()))
-                        .map(Branch.Switchpoint::timeline)
-                        .findFirst()
-                        .orElse(branch.timeline());
-        return name(timeline, number, size);
+        return name(owner(number), number, size);
+    }
+
+    /** The timeline of a segment. One with a switchpoint belongs to the child timeline. */
+    public int owner(long number) {
+        return switchpoints.stream()
+                .filter(point -> number < number(point.end()))
+                .map(Branch.Switchpoint::timeline)
+                .findFirst()
+                .orElse(branch.timeline());
     }
 
     public long number(String name) {

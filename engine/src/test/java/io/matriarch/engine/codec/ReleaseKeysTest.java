@@ -3,8 +3,8 @@ package io.matriarch.engine.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.HostDefect;
@@ -145,8 +145,8 @@ class ReleaseKeysTest {
 
     @Test
     void aCrashHandover() throws IOException {
-        CrashRelease release =
-                view(keys("b2202e93/keys-handover.txt")).status().crashRelease().orElseThrow();
+        FinalPosition release =
+                view(keys("b2202e93/keys-handover.txt")).status().finalPosition().orElseThrow();
         assertThat(release.leader()).isEqualTo("pg2");
         assertThat(release.successor()).isEqualTo("pg1");
         assertThat(release.end().branch().timeline()).isEqualTo(4);

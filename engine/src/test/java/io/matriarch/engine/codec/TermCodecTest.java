@@ -11,8 +11,8 @@ import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterStatus;
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -121,9 +121,9 @@ class TermCodecTest {
 
         ClusterStatus status = ValueReader.status(text);
 
-        assertThat(status.crashRelease())
+        assertThat(status.finalPosition())
                 .contains(
-                        new CrashRelease(
+                        new FinalPosition(
                                 5,
                                 "a",
                                 Optional.empty(),
@@ -141,9 +141,9 @@ class TermCodecTest {
 
         ClusterStatus status = ValueReader.status(text);
 
-        assertThat(status.crashRelease())
+        assertThat(status.finalPosition())
                 .contains(
-                        new CrashRelease(
+                        new FinalPosition(
                                 5,
                                 "a",
                                 Optional.of("id-a"),

@@ -7,6 +7,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.ArchiveReport;
 import io.matriarch.engine.replication.ArchivePlanner;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.lifecycle.Archiver;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
@@ -90,12 +91,18 @@ public final class ArchiveOutbox {
             current = Optional.of(new Current(server, run, new ArchiveReport.Off(), true));
             return Optional.empty();
         }
-        Optional<Branch> branch = state.primary() ? Optional.of(branch(state.timeline())) : standby;
-        if (branch.isEmpty()) {
+        Optional<WalSegments> wal =
+                state.primary()
+                        ? Optional.of(
+                                WalDirectory.timeline(
+                                                installation.get().dataPath(), state.timeline())
+                                        .segments(state.segmentSize()))
+                        : standby.map(branch -> new WalSegments(branch, state.segmentSize()));
+        if (wal.isEmpty()) {
             return Optional.of(slot);
         }
         boolean idle = attempt.isDone();
-        OutboxWorker.Work work = run.plan(state, branch.get(), view, slot, idle);
+        OutboxWorker.Work work = run.plan(state, wal.get(), view, slot, idle);
         ArchiveReport report =
                 work.plan()
                         .progress()
@@ -118,11 +125,6 @@ public final class ArchiveOutbox {
                                     });
         }
         return Optional.of(work.plan().keepFrom());
-    }
-
-    private Branch branch(int timeline) throws IOException {
-        return Branch.of(
-                timeline, WalDirectory.timeline(installation.get().dataPath(), timeline).history());
     }
 
     private Server server() {

@@ -4,7 +4,6 @@ import io.matriarch.engine.replication.ArchiveFacts;
 import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.ArchiveHold;
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
 record OutboxFiles(Supplier<Installation> installation) {
     private static final Pattern COPY = Pattern.compile("[0-9A-F]{24}(\\.partial)?");
     private static final String DISMISSAL = "matriarch_archive_checked_";
-    private static final String READY = ".ready";
 
     Path wal() {
         return WalDirectory.path(installation.get().dataPath());
@@ -67,20 +65,11 @@ record OutboxFiles(Supplier<Installation> installation) {
     }
 
     private static List<String> copiesIn(Path directory) throws IOException {
-        return names(directory).stream().filter(COPY.asMatchPredicate()).toList();
+        return WalDirectory.names(directory).stream().filter(COPY.asMatchPredicate()).toList();
     }
 
-    private static List<String> names(Path directory) throws IOException {
-        return new DataDirectory(directory)
-                .entries().stream().map(file -> file.getFileName().toString()).sorted().toList();
-    }
-
-    /** The files of all kinds that wait for PostgreSQL's archiver, in the order of their names. */
     List<String> queue() throws IOException {
-        return names(wal().resolve("archive_status")).stream()
-                .filter(name -> name.endsWith(READY))
-                .map(name -> name.substring(0, name.length() - READY.length()))
-                .toList();
+        return WalDirectory.archiverQueue(installation.get().dataPath());
     }
 
     boolean isQueued(String name) {

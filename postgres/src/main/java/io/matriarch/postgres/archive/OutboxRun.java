@@ -2,7 +2,6 @@ package io.matriarch.postgres.archive;
 
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.ArchiveProgress;
-import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.WalPosition;
@@ -65,9 +64,8 @@ final class OutboxRun {
      * @param idle the worker makes no attempt
      */
     OutboxWorker.Work plan(
-            ArchiverState server, Branch branch, ClusterView view, Lsn slot, boolean idle)
+            ArchiverState server, WalSegments wal, ClusterView view, Lsn slot, boolean idle)
             throws IOException {
-        WalSegments wal = new WalSegments(branch, server.segmentSize());
         long current = wal.number(server.position());
         Optional<ArchiveProgress> progress =
                 own.or(() -> ArchivePlanner.published(view))

@@ -1,7 +1,6 @@
 package io.matriarch.postgres.archive;
 
 import io.matriarch.engine.model.ArchiveProgress;
-import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.replication.ArchiveFacts;
 import io.matriarch.engine.replication.ArchivePlanner;
@@ -110,10 +109,7 @@ public record UnarchivedWal(
                 files.enqueue(segment.getFileName().toString());
             }
         }
-        WalSegments wal =
-                new WalSegments(
-                        Branch.of(timeline.number(), timeline.history()),
-                        WalDirectory.read(data).segmentSize());
+        WalSegments wal = timeline.segments(WalDirectory.read(data).segmentSize());
         long current = wal.number(tail.approximateEnd());
         return new ArchiveFacts(
                 control.systemId(),

@@ -8,6 +8,7 @@ import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
@@ -30,7 +31,6 @@ import java.util.TreeMap;
  * asks for positions makes it do so: it is prepared once a connection.
  */
 final class StatusQuery {
-    private static final int TIMELINE_DIGITS = 8;
     private static final String NAME = "matriarch_status";
 
     private final Connection connection;
@@ -228,9 +228,7 @@ final class StatusQuery {
     }
 
     private static int timeline(String walFile) {
-        return walFile == null
-                ? 0
-                : Integer.parseUnsignedInt(walFile.substring(0, TIMELINE_DIGITS), 16);
+        return walFile == null ? 0 : WalSegments.timelineOf(walFile);
     }
 
     /** An aggregate of no rows is null. */

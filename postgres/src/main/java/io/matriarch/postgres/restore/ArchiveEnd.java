@@ -1,6 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
@@ -83,9 +84,9 @@ record ArchiveEnd(
         long next = wal.startOf(needed) + wal.segmentSize();
         Optional<List<String>> listed =
                 tool.newestSegments(
-                        server.programs().systemId(server.data()), WalDirectory.timelineOf(needed));
+                        server.programs().systemId(server.data()), WalSegments.timelineOf(needed));
         for (String name : listed.orElse(List.of())) {
-            if (Math.min(wal.startOf(name), endOf(WalDirectory.timelineOf(name), branch)) >= next) {
+            if (Math.min(wal.startOf(name), endOf(WalSegments.timelineOf(name), branch)) >= next) {
                 return Optional.of(name);
             }
         }

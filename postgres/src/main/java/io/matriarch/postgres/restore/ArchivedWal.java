@@ -3,6 +3,7 @@ package io.matriarch.postgres.restore;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.WalCoverage.RecoveryWindow;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.time.Instant;
@@ -55,24 +56,10 @@ final class ArchivedWal {
         }
     }
 
-    /** A timeline with its ancestors. The segment with a switchpoint belongs to the child. */
-    record Branch(WalDirectory.Timeline timeline, long segmentSize) {
-        /** The timeline from whose file a recovery reads this segment. */
-        int owner(long segment) {
-            return timeline.history().stream()
-                    .filter(line -> segment < line.switchedAt().bytes() / segmentSize)
-                    .map(HistoryLine::timeline)
-                    .findFirst()
-                    .orElse(timeline.number());
-        }
-
-        String name(long segment) {
-            return WalDirectory.segmentName(owner(segment), segment * segmentSize, segmentSize);
-        }
-
-        long number(String segmentName) {
-            return (Long.parseLong(segmentName.substring(8, 16), 16) << 32) / segmentSize
-                    + Long.parseLong(segmentName.substring(16, 24), 16);
+    /** A timeline with its ancestors. */
+    record Branch(WalDirectory.Timeline timeline, WalSegments segments) {
+        Branch(WalDirectory.Timeline timeline, long segmentSize) {
+            this(timeline, timeline.segments(segmentSize));
         }
 
         /** The history files of the timelines that begin in this segment. */
@@ -80,7 +67,7 @@ final class ArchivedWal {
             List<HistoryLine> lines = timeline.history();
             List<String> names = new ArrayList<>();
             for (int i = 0; i < lines.size(); i++) {
-                if (lines.get(i).switchedAt().bytes() / segmentSize == segment) {
+                if (segments.number(lines.get(i).switchedAt()) == segment) {
                     int child =
                             i + 1 < lines.size() ? lines.get(i + 1).timeline() : timeline.number();
                     names.add(HistoryFile.name(child));
@@ -124,7 +111,7 @@ final class ArchivedWal {
     List<RecoveryWindow> windows(List<BackupWal> backups) {
         List<RecoveryWindow> windows = new ArrayList<>();
         for (Run run : runs) {
-            Lsn end = new Lsn((run.last + 1) * branch.segmentSize);
+            Lsn end = branch.segments.start(run.last + 1);
             backups.stream()
                     .filter(backup -> run.first <= backup.first && backup.last <= run.last)
                     .map(BackupWal::finishedAt)
@@ -157,22 +144,23 @@ final class ArchivedWal {
     private Optional<Gap> lostSegments(long from, long to, Primary primary) {
         long end = Math.min(to, primary.written);
         return LongStream.range(from, end)
-                .filter(segment -> !primary.queued.contains(branch.name(segment)))
+                .filter(segment -> !primary.queued.contains(branch.segments.name(segment)))
                 .boxed()
                 .findFirst()
                 .map(
                         first ->
                                 new Gap(
-                                        branch.name(first),
-                                        branch.name(lastBeforeQueue(first, end, primary)),
-                                        branch.owner(first) != branch.timeline.number()
-                                                && primary.files.contains(branch.name(first))));
+                                        branch.segments.name(first),
+                                        branch.segments.name(lastBeforeQueue(first, end, primary)),
+                                        branch.segments.owner(first) != branch.timeline.number()
+                                                && primary.files.contains(
+                                                        branch.segments.name(first))));
     }
 
     private long lastBeforeQueue(long first, long end, Primary primary) {
         return primary.queued.stream()
                         .filter(WalDirectory::isSegment)
-                        .mapToLong(branch::number)
+                        .mapToLong(branch.segments::number)
                         .filter(segment -> segment > first)
                         .reduce(end, Math::min)
                 - 1;

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.engine.restore.RestoredEnd;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.wal.CommitScanner;
@@ -36,7 +37,7 @@ record MemberCommits(Path data) {
         int timeline =
                 restored.timelineChosen()
                         ? restored.timeline()
-                        : segments.stream().mapToInt(WalDirectory::timelineOf).max().orElseThrow();
+                        : segments.stream().mapToInt(WalSegments::timelineOf).max().orElseThrow();
         Optional<Lsn> from =
                 restored.firstMissing(timeline, WalDirectory.timeline(data, timeline).history());
         if (from.isEmpty()) {

@@ -3,6 +3,7 @@ package io.matriarch.postgres.restore;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.engine.restore.PgBackRestInfo;
 import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.postgres.wal.HistoryFile;
@@ -196,7 +197,7 @@ final class PgBackRest implements BackupTool {
                         .findFirst()
                         .orElseThrow();
         repositories.put(label, key.integer("repo-key"));
-        int timeline = backup.child("archive").text("stop").map(WalDirectory::timelineOf).orElse(1);
+        int timeline = backup.child("archive").text("stop").map(WalSegments::timelineOf).orElse(1);
         return new Backup(
                 label,
                 finishedAt(backup),
@@ -308,7 +309,7 @@ final class PgBackRest implements BackupTool {
                         .filter(name -> name.matches("[0-9A-F]{16}"))
                         .sorted(Comparator.reverseOrder())
                         .toList()) {
-            int timeline = WalDirectory.timelineOf(directory);
+            int timeline = WalSegments.timelineOf(directory);
             if (timeline >= firstTimeline && !newest.containsKey(timeline)) {
                 list(repository, archiveOf(database) + "/" + directory).stream()
                         .map(file -> file.split("-")[0])

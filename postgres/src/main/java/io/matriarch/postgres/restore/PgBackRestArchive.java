@@ -2,10 +2,10 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.restore.ArchivedWal.BackupWal;
 import io.matriarch.postgres.restore.ArchivedWal.Branch;
 import io.matriarch.postgres.restore.ArchivedWal.Run;
-import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,10 +112,12 @@ final class PgBackRestArchive {
                         .child("archive");
         long last =
                 range.text("stop")
-                        .map(branch::number)
-                        .orElse(backup.end().bytes() / branch.segmentSize());
+                        .map(branch.segments()::number)
+                        .orElse(backup.end().bytes() / branch.segments().size());
         return new BackupWal(
-                backup.finishedAt(), range.text("start").map(branch::number).orElse(last), last);
+                backup.finishedAt(),
+                range.text("start").map(branch.segments()::number).orElse(last),
+                last);
     }
 
     /** The archives of the database that this backup is from. */
@@ -138,10 +140,10 @@ final class PgBackRestArchive {
 
     /** The segments that a recovery reads from this directory; none on an abandoned timeline. */
     private LongStream segmentsIn(String directory) {
-        long first = branch.number(directory + "00000000");
-        int timeline = WalDirectory.timelineOf(directory);
-        return LongStream.range(first, first + BYTES_PER_DIRECTORY / branch.segmentSize())
-                .filter(segment -> branch.owner(segment) == timeline);
+        long first = branch.segments().number(directory + "00000000");
+        int timeline = WalSegments.timelineOf(directory);
+        return LongStream.range(first, first + BYTES_PER_DIRECTORY / branch.segments().size())
+                .filter(segment -> branch.segments().owner(segment) == timeline);
     }
 
     private boolean reaches(String directory, long segment) {
@@ -209,8 +211,12 @@ final class PgBackRestArchive {
         return Optional.of(file)
                 .filter(SEGMENT.asMatchPredicate())
                 .filter(any -> attributes.number("size").orElse(0L) > 0)
-                .map(branch::number)
-                .filter(it -> branch.name(it).equals(file.substring(0, SEGMENT_NAME_LENGTH)));
+                .map(branch.segments()::number)
+                .filter(
+                        it ->
+                                branch.segments()
+                                        .name(it)
+                                        .equals(file.substring(0, SEGMENT_NAME_LENGTH)));
     }
 
     private static Instant timeOf(Fields files, String file) {

@@ -2,6 +2,7 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.api.StepDocuments.Archived;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.HeldServer;
@@ -31,7 +32,7 @@ record PrimaryRequests(
      */
     Archived archiveWal() throws IOException, SQLException {
         Commit commit = commitAndArchive();
-        return new Archived(commit.position.toString(), WalDirectory.timelineOf(commit.segment));
+        return new Archived(commit.position.toString(), WalSegments.timelineOf(commit.segment));
     }
 
     private record Commit(Lsn position, String segment) {}

@@ -6,16 +6,12 @@ import io.matriarch.postgres.restore.ArchivedWal.Gap;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Compares the WAL in pgBackRest's repositories with what the leader has written on one timeline.
@@ -27,8 +23,6 @@ final class WalCoverageCheck {
      * primary can keep its lock on a repository host for two minutes.
      */
     static final Duration INHERITED_FILE_LIMIT = Duration.ofMinutes(3);
-
-    private static final String READY = ".ready";
 
     private final LongSupplier nanos;
     private Optional<PgBackRestArchive> archive = Optional.empty();
@@ -60,7 +54,7 @@ final class WalCoverageCheck {
                 new ArchivedWal.Primary(
                         server.flushed.bytes() / segmentSize,
                         Set.copyOf(WalDirectory.fileNames(server.data)),
-                        queued(server.data));
+                        Set.copyOf(WalDirectory.archiverQueue(server.data)));
         PgBackRestArchive.Contents contents = archive.get().list(tool, backups);
         Optional<Gap> gap = contents.wal().gapFrom(contents.backups().getFirst().first(), primary);
         boolean archiverWaits =
@@ -84,16 +78,5 @@ final class WalCoverageCheck {
         }
         return first.isPresent()
                 && nanos.getAsLong() - awaitedSince < INHERITED_FILE_LIMIT.toNanos();
-    }
-
-    private static Set<String> queued(Path data) throws IOException {
-        try (Stream<Path> files = Files.list(WalDirectory.path(data).resolve("archive_status"))) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(READY))
-                    .map(name -> name.substring(0, name.length() - READY.length()))
-                    .collect(Collectors.toSet());
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
 import io.matriarch.postgres.rewind.LocalPositions.Position;
 import io.matriarch.postgres.server.HalfRewound;
@@ -146,7 +147,7 @@ public final class Divergence {
         there.history().forEach(line -> used.add(line.timeline()));
         WalDirectory.fileNames(data).stream()
                 .filter(WalDirectory::isSegment)
-                .forEach(name -> used.add(WalDirectory.timelineOf(name)));
+                .forEach(name -> used.add(WalSegments.timelineOf(name)));
         List<Integer> abandoned = new ArrayList<>();
         for (int timeline = local.timeline() + 1; timeline < there.timeline(); timeline++) {
             if (!used.contains(timeline)

@@ -5,6 +5,7 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
@@ -18,8 +19,6 @@ import java.util.Optional;
 
 /** Asks the leader's server what a divergence check and a rewind need to know. */
 public final class LeaderProbe {
-    private static final int TIMELINE_DIGITS = 8;
-
     /** Control timeline, and the name of the current WAL file; no file name while in recovery. */
     private static final String CHECKPOINTED =
             "SELECT c.timeline_id, CASE WHEN pg_catalog.pg_is_in_recovery() THEN NULL"
@@ -75,9 +74,7 @@ public final class LeaderProbe {
             String file = row.getString(2);
             return new Readiness(
                     file != null,
-                    file != null
-                            && Integer.parseUnsignedInt(file.substring(0, TIMELINE_DIGITS), 16)
-                                    == row.getInt(1),
+                    file != null && WalSegments.timelineOf(file) == row.getInt(1),
                     login);
         }
     }

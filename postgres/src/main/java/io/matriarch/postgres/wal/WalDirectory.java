@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 public final class WalDirectory {
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
     private static final Pattern HISTORY = Pattern.compile("[0-7][0-9A-F]{7}\\.history");
-    private static final int TIMELINE_DIGITS = 8;
 
     /** In a backup history file, this label tells the clone of a replica from a backup. */
     public static final String CLONE_LABEL = "Matriarch replica";
@@ -55,6 +54,10 @@ public final class WalDirectory {
      * @param history the lines of its history file
      */
     public record Timeline(int number, List<HistoryLine> history) {
+        public WalSegments segments(long size) {
+            return WalSegments.of(number, history, size);
+        }
+
         /** The position of its first record. */
         public Lsn begin() {
             return history.isEmpty() ? Lsn.ZERO : history.get(history.size() - 1).switchedAt();
@@ -157,7 +160,12 @@ public final class WalDirectory {
 
     /** Empty if there is no such directory. */
     public static List<String> fileNames(Path dataDirectory) throws IOException {
-        try (Stream<Path> files = Files.list(path(dataDirectory))) {
+        return names(path(dataDirectory));
+    }
+
+    /** The entries of any directory; empty if it does not exist. */
+    public static List<String> names(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).toList();
         } catch (NoSuchFileException e) {
             return List.of();
@@ -166,16 +174,20 @@ public final class WalDirectory {
         }
     }
 
-    /** The timeline in the name of a segment or a history file. */
-    public static int timelineOf(String fileName) {
-        return Integer.parseInt(fileName.substring(0, TIMELINE_DIGITS), 16);
+    /** The files of all kinds that wait for PostgreSQL's archiver, in the order of their names. */
+    public static List<String> archiverQueue(Path dataDirectory) throws IOException {
+        return names(path(dataDirectory).resolve("archive_status")).stream()
+                .filter(name -> name.endsWith(".ready"))
+                .map(name -> name.substring(0, name.lastIndexOf('.')))
+                .sorted()
+                .toList();
     }
 
     /** The timelines that have a history file, newest first. */
     public static List<Integer> timelines(List<String> fileNames) {
         return fileNames.stream()
                 .filter(name -> HISTORY.matcher(name).matches())
-                .map(WalDirectory::timelineOf)
+                .map(WalSegments::timelineOf)
                 .sorted(Comparator.reverseOrder())
                 .toList();
     }
@@ -213,14 +225,7 @@ public final class WalDirectory {
      * child timeline, whose file begins with a copy of the parent's WAL.
      */
     public String segmentName(Timeline timeline, long position) {
-        long segment = position / segmentSize;
-        int owner =
-                timeline.history().stream()
-                        .filter(line -> segment < line.switchedAt().bytes() / segmentSize)
-                        .map(HistoryLine::timeline)
-                        .findFirst()
-                        .orElse(timeline.number());
-        return segmentName(owner, position, segmentSize);
+        return timeline.segments(segmentSize).name(position / segmentSize);
     }
 
     public static String segmentName(int timeline, long position, long segmentSize) {

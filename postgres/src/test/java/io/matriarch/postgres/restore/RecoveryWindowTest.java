@@ -191,7 +191,7 @@ class RecoveryWindowTest {
         long end = (start / 4 + 24) * 4;
         StringBuilder script = new StringBuilder("cd @/repo2/archive/demo/*-1");
         for (long segment = start / 4 * 4; segment < end; segment++) {
-            String name = branch.name(segment);
+            String name = branch.segments().name(segment);
             script.append(
                     "; mkdir -p %s; echo >%1$s/%s-%s"
                             .formatted(name.substring(0, 16), name, "a".repeat(40)));
@@ -200,7 +200,10 @@ class RecoveryWindowTest {
         ArchivedWal.Primary server = new ArchivedWal.Primary(end, Set.of(), Set.of());
         assertThat(archive.list(tool, backups).wal().gapFrom(start, server)).isEmpty();
 
-        shell(": >@/calls; rm @/repo2/archive/demo/*/*/" + branch.name(start + 9) + "-*");
+        shell(
+                ": >@/calls; rm @/repo2/archive/demo/*/*/"
+                        + branch.segments().name(start + 9)
+                        + "-*");
         archive.list(tool, backups);
         assertThat(Files.readAllLines(base.resolve("calls"))).hasSize(2 + 4);
         for (int turn = 0; turn < 4; turn++) {
@@ -208,7 +211,7 @@ class RecoveryWindowTest {
         }
         assertThat(archive.list(tool, backups).wal().gapFrom(start, server))
                 .map(ArchivedWal.Gap::first)
-                .contains(branch.name(start + 9));
+                .contains(branch.segments().name(start + 9));
     }
 
     /** The former primary goes on, and archives segments with the same numbers. */

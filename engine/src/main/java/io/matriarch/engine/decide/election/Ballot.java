@@ -1,7 +1,7 @@
 package io.matriarch.engine.decide.election;
 
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
@@ -57,7 +57,7 @@ public record Ballot(
      * @param isLastTerm it was a crash handover, and no later term is known
      * @param leaderResponds that leader responds, and still has its data
      */
-    public record Handover(CrashRelease release, boolean isLastTerm, boolean leaderResponds) {}
+    public record Handover(FinalPosition release, boolean isLastTerm, boolean leaderResponds) {}
 
     public Ballot {
         others = List.copyOf(others);

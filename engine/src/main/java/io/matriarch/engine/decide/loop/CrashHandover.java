@@ -25,7 +25,7 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
-import io.matriarch.engine.model.CrashRelease;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ActionResult;
@@ -320,7 +320,7 @@ final class CrashHandover {
 
     private static Move release(Situation s, Attempt attempt) {
         WalPosition end = attempt.end().orElseThrow();
-        CrashRelease release = FinalPositions.afterCrash(s, attempt.successor(), end);
+        FinalPosition release = FinalPositions.afterCrash(s, attempt.successor(), end);
         return say(
                         s,
                         "releasing the leader key, because %s has all WAL up to %s"

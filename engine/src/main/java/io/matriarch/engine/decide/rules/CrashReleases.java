@@ -3,8 +3,8 @@ package io.matriarch.engine.decide.rules;
 import io.matriarch.engine.decide.lease.LeaseState;
 import io.matriarch.engine.decide.state.CrashMemory;
 import io.matriarch.engine.decide.state.Situation;
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Term;
 import java.util.Optional;
@@ -17,12 +17,12 @@ public final class CrashReleases {
     private CrashReleases() {}
 
     /** The crash handover that no primary has followed yet, if any. */
-    public static Optional<CrashRelease> published(Situation s) {
+    public static Optional<FinalPosition> published(Situation s) {
         return FinalPositions.published(s).filter(it -> it.successor().isPresent());
     }
 
     /** The crash handover that has ended the newest known term, if any. */
-    public static Optional<CrashRelease> ofLastTerm(Situation s) {
+    public static Optional<FinalPosition> ofLastTerm(Situation s) {
         return published(s).filter(it -> it.term() >= s.term().map(Term::number).orElse(0L));
     }
 

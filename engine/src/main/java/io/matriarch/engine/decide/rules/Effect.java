@@ -1,7 +1,7 @@
 package io.matriarch.engine.decide.rules;
 
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
@@ -57,7 +57,7 @@ public sealed interface Effect {
     record StopRenewing() implements OnDcs {}
 
     /** Publishes the position, and releases the lease. */
-    record Release(Optional<Lsn> position, Optional<CrashRelease> finalPosition) implements OnDcs {
+    record Release(Optional<Lsn> position, Optional<FinalPosition> finalPosition) implements OnDcs {
         /** A release without a successor that has all WAL. */
         public Release(Optional<Lsn> position) {
             this(position, Optional.empty());

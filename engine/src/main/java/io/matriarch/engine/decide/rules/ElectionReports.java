@@ -56,7 +56,7 @@ public final class ElectionReports {
                 .map(
                         status ->
                                 release.finalPosition()
-                                        .map(status::withCrashRelease)
+                                        .map(status::withFinalPosition)
                                         .orElse(status));
     }
 

@@ -2,8 +2,8 @@ package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.election.Ballot;
 import io.matriarch.engine.decide.state.Situation;
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Term;
@@ -18,12 +18,12 @@ public final class FinalPositions {
     private FinalPositions() {}
 
     /** What this leader publishes when the successor has fetched its WAL after a crash. */
-    public static CrashRelease afterCrash(Situation s, String successor, WalPosition end) {
+    public static FinalPosition afterCrash(Situation s, String successor, WalPosition end) {
         return own(s, s.term().orElseThrow(), Optional.of(successor), end);
     }
 
     /** What this leader publishes after a clean shutdown; empty unless a successor has all WAL. */
-    static Optional<CrashRelease> afterShutdown(Situation s, Lsn position) {
+    static Optional<FinalPosition> afterShutdown(Situation s, Lsn position) {
         return s.term()
                 .filter(term -> s.view().isPresent() && StandbyCluster.allowsWrites(s))
                 .filter(term -> s.isThisMember(term.leader()))
@@ -37,29 +37,29 @@ public final class FinalPositions {
                                         new WalPosition(term.timelines().current(), position)));
     }
 
-    private static CrashRelease own(
+    private static FinalPosition own(
             Situation s, Term term, Optional<String> successor, WalPosition end) {
         Optional<String> id = Optional.of(s.memory().terms().memberId());
-        return new CrashRelease(term.number(), s.me().name(), id, successor, end);
+        return new FinalPosition(term.number(), s.me().name(), id, successor, end);
     }
 
     /** The final position in the last read of the DCS, if any. */
-    static Optional<CrashRelease> published(Situation s) {
+    static Optional<FinalPosition> published(Situation s) {
         return s.view()
                 .or(s::lastView)
-                .flatMap(view -> view.status().crashRelease())
+                .flatMap(view -> view.status().finalPosition())
                 .filter(any -> StandbyCluster.allowsWrites(s));
     }
 
     /** What this leader keeps of the published one when it renews its lease. */
-    static Optional<CrashRelease> kept(Situation s) {
+    static Optional<FinalPosition> kept(Situation s) {
         return s.primary()
-                ? published(s).filter(it -> isStillNeeded(s, it)).map(CrashRelease::afterPromotion)
+                ? published(s).filter(it -> isStillNeeded(s, it)).map(FinalPosition::afterPromotion)
                 : published(s);
     }
 
     /** This primary has taken over with that WAL, and none of its standbys has flushed it. */
-    private static boolean isStillNeeded(Situation s, CrashRelease release) {
+    private static boolean isStillNeeded(Situation s, FinalPosition release) {
         WalPosition end = release.end();
         return !s.isThisMember(release.leader())
                 && s.myWal().filter(wal -> !contains(wal, end)).isEmpty()
@@ -79,7 +79,7 @@ public final class FinalPositions {
                 .map(it -> new Ballot.Handover(it, endedLastTerm, leaderResponds(s, it)));
     }
 
-    private static boolean leaderResponds(Situation s, CrashRelease release) {
+    private static boolean leaderResponds(Situation s, FinalPosition release) {
         // A later term can record new data under the former leader's name.
         Optional<String> id =
                 release.leaderId().or(() -> s.term().flatMap(it -> it.idOf(release.leader())));

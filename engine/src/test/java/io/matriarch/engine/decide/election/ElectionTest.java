@@ -14,8 +14,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.matriarch.engine.decide.election.Verdict.Preference;
 import io.matriarch.engine.model.Branch;
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SampleTerms;
@@ -519,7 +519,7 @@ class ElectionTest {
             handover =
                     Optional.of(
                             new Ballot.Handover(
-                                    new CrashRelease(
+                                    new FinalPosition(
                                             1, "c", Optional.empty(), Optional.of(successor), end),
                                     true,
                                     leaderResponds));

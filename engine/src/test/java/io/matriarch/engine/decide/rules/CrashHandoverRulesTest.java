@@ -16,7 +16,7 @@ import io.matriarch.engine.decide.state.CrashMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
-import io.matriarch.engine.model.CrashRelease;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.HostDefect;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Records;
@@ -189,8 +189,8 @@ class CrashHandoverRulesTest {
     @Test
     void theLeaseIsReleasedAtOnceIfTheSuccessorHasAllWal() {
         Situation s = stopped(crashed(), new ActionResult.EndOfWal(FINAL));
-        CrashRelease release =
-                new CrashRelease(
+        FinalPosition release =
+                new FinalPosition(
                         s.term().orElseThrow().number(),
                         "a",
                         Optional.of(s.memory().terms().memberId()),

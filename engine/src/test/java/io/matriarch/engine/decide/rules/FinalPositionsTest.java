@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.decide.election.Ballot;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterStatus;
-import io.matriarch.engine.model.CrashRelease;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Records;
@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 
 /** How long the next leader keeps the final position of a handover, and whom it binds. */
 class FinalPositionsTest {
-    private static final CrashRelease OF_B = release("b", "id-b", 900);
+    private static final FinalPosition OF_B = release("b", "id-b", 900);
 
-    private static CrashRelease release(String leader, String id, long end) {
-        return new CrashRelease(
+    private static FinalPosition release(String leader, String id, long end) {
+        return new FinalPosition(
                 1,
                 leader,
                 Optional.of(id),
@@ -31,9 +31,9 @@ class FinalPositionsTest {
                 WalPosition.withoutHistory(1, new Lsn(end)));
     }
 
-    private static Situation with(CrashRelease release, Situations situation) {
+    private static Situation with(FinalPosition release, Situations situation) {
         Situation s = situation.now();
-        return s.withView(s.cluster().withStatus(s.cluster().status().withCrashRelease(release)));
+        return s.withView(s.cluster().withStatus(s.cluster().status().withFinalPosition(release)));
     }
 
     /** A primary at position 1000, with the names and flush positions of its standbys. */
@@ -44,8 +44,8 @@ class FinalPositionsTest {
                 .awaiting(StandbyNames.OFF, streaming);
     }
 
-    private static Optional<CrashRelease> renewed(Situation s) {
-        return LeaderStatus.next(s, List.of()).flatMap(ClusterStatus::crashRelease);
+    private static Optional<FinalPosition> renewed(Situation s) {
+        return LeaderStatus.next(s, List.of()).flatMap(ClusterStatus::finalPosition);
     }
 
     @Test
@@ -91,7 +91,7 @@ class FinalPositionsTest {
         assertThat(Candidates.forHandover(s).whyNot(s.member("c"))).isEmpty();
     }
 
-    private static boolean binds(CrashRelease release, Situations situation) {
+    private static boolean binds(FinalPosition release, Situations situation) {
         return FinalPositions.forBallot(with(release, situation))
                 .filter(Ballot.Handover::leaderResponds)
                 .isPresent();

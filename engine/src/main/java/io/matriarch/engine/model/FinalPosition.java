@@ -12,14 +12,14 @@ import java.util.Optional;
  *     shutdown, and once the next leader runs a primary
  * @param end the end of the last complete record, or the position of the shutdown checkpoint
  */
-public record CrashRelease(
+public record FinalPosition(
         long term,
         String leader,
         Optional<String> leaderId,
         Optional<String> successor,
         WalPosition end) {
     /** The same position, as the next primary publishes it. */
-    public CrashRelease afterPromotion() {
-        return new CrashRelease(term, leader, leaderId, Optional.empty(), end);
+    public FinalPosition afterPromotion() {
+        return new FinalPosition(term, leader, leaderId, Optional.empty(), end);
     }
 }
