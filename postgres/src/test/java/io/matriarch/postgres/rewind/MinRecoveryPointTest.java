@@ -20,6 +20,8 @@ import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
 import io.matriarch.postgres.replication.RecoveryPointProbe;
+import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.UncleanPrimary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,9 +78,13 @@ class MinRecoveryPointTest {
         return node;
     }
 
-    @Test
-    void aCrashedPrimaryRejoinsAndAdvancesIt() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCrashedPrimaryRejoinsAndAdvancesIt(boolean interrupted) throws Exception {
         crashAndPromote();
+        if (interrupted) {
+            stopDuringRecovery(a);
+        }
         follow(a, b);
         insert(b, "later", a);
 
@@ -194,6 +201,20 @@ class MinRecoveryPointTest {
         a.mustRun(new PostgresAction.Restart(LIMIT));
         assertThat(consistentAt(a)).isGreaterThanOrEqualTo(replayed);
         assertThat(restartReasons(a)).isEmpty();
+    }
+
+    /** On a fast machine the recovery can end first, which must be safe too. */
+    private static void stopDuringRecovery(Node node) throws IOException {
+        var start = node.begin(new PostgresAction.StartStandby(Optional.empty(), LIMIT, "start"));
+        while (!start.isDone()
+                && UncleanPrimary.read(node.data())
+                        .filter(it -> it.state() == ControlFile.State.IN_PRODUCTION)
+                        .isPresent()) {
+            Thread.onSpinWait();
+        }
+        ProcessHandle.of(node.postmaster().pid()).orElseThrow().destroy();
+        start.join();
+        stop(node, StopMode.FAST);
     }
 
     private static Set<String> restartReasons(Node node) {
