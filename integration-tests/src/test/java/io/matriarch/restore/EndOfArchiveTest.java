@@ -97,6 +97,7 @@ class EndOfArchiveTest {
         String output = lab.restore("--to-end", "--promote").fail();
 
         assertThat(output).contains(gap.getFirst() + " is missing", "although the archive has");
+        assertThat(node.logLines("could not list the WAL archive")).isEmpty();
         Matcher offer = Pattern.compile("--to-lsn \\S+ --exclusive").matcher(output);
         assertThat(offer.find()).as(output).isTrue();
         lab.restore((offer.group() + " --promote").split(" ")).succeed();

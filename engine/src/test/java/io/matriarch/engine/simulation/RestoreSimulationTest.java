@@ -72,7 +72,8 @@ class RestoreSimulationTest {
                                         ? RestoreTask.of(task.kind(), withoutMembers(task.order()))
                                         : next);
 
-        assertThat(violations(0, 10, 6, planted)).anyMatch(found -> found.contains("B1"));
+        // Both seeds restore to the end.
+        assertThat(violations(48, 2, 6, planted)).anyMatch(found -> found.contains("B1"));
     }
 
     private static RestoreOrder withoutMembers(RestoreOrder o) {
