@@ -136,8 +136,7 @@ public final class Rewinder {
             }
             boolean marked = halfRewound.present();
             Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
-            log.info("pg_rewind exit code={}", result.code());
-            log.info(" output={}", result.output().strip());
+            logResult(result);
             if (result.ok()) {
                 writeRecord(probe, readiness, leader);
                 return outcome(leader, result, marked);
@@ -159,6 +158,11 @@ public final class Rewinder {
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new ActionResult.Failed("could not run pg_rewind: " + ErrorText.of(e));
         }
+    }
+
+    private static void logResult(Commands.Result result) {
+        log.info("pg_rewind exit code={}", result.code());
+        log.info(" output={}", result.output().strip());
     }
 
     /**
