@@ -69,6 +69,9 @@ class BackupFaultsTest {
         awaitOnly(leader, "archiving_overridden");
         leader.execute("insert into orders values (0)");
         String skipped = leader.value("select pg_walfile_name(pg_switch_wal())");
+        cluster.await(
+                "a listing with the gap",
+                () -> leader.request("GET", "/explain", "").body().contains("archive_gap"));
         assertThat(Operator.unwrapped(awaitOnly(leader, "archiving_overridden", "archive_gap")))
                 .contains("Later commits cannot be restored", skipped)
                 .doesNotContain("any time");
