@@ -148,7 +148,7 @@ class ReleaseKeysTest {
         FinalPosition release =
                 view(keys("b2202e93/keys-handover.txt")).status().finalPosition().orElseThrow();
         assertThat(release.leader()).isEqualTo("pg2");
-        assertThat(release.successor()).isEqualTo("pg1");
+        assertThat(release.successor()).contains("pg1");
         assertThat(release.end().branch().timeline()).isEqualTo(4);
         assertThat(release.end().end()).hasToString("0/13000000");
     }
