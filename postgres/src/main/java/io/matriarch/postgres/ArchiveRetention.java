@@ -24,7 +24,7 @@ final class ArchiveRetention implements Duty.Work {
     /** The duty is also called at this interval. */
     static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    private record Inputs(ClusterView view, Role role) {}
+    private record Inputs(Optional<ClusterView> view, Role role) {}
 
     private final LifecycleView lifecycle;
     private final DcsCache dcs;
@@ -49,11 +49,11 @@ final class ArchiveRetention implements Duty.Work {
 
     @Override
     public void run(Duty.Cycle cycle) throws IOException, SQLException {
-        Optional<Inputs> inputs = dcs.view().map(view -> new Inputs(view, lifecycle.role()));
+        Optional<Inputs> inputs = Optional.of(new Inputs(dcs.view(), lifecycle.role()));
         boolean settled =
                 inputs.equals(done) && System.nanoTime() - doneAt < INTERVAL.toNanos()
                         || done.isPresent() && outbox.isOff();
-        if (inputs.isEmpty() || settled) {
+        if (settled) {
             return;
         }
         done = Optional.empty();
@@ -63,7 +63,7 @@ final class ArchiveRetention implements Duty.Work {
                         .flatMap(LocalState::status)
                         .flatMap(PostgresStatus::wal)
                         .map(WalPosition::branch);
-        slots.keepUnarchivedWal((sql, slot) -> outbox.plan(sql, inputs.get().view(), branch, slot));
+        slots.keepUnarchivedWal((sql, slot) -> outbox.plan(sql, dcs, branch, slot));
         done = inputs;
         doneAt = System.nanoTime();
     }

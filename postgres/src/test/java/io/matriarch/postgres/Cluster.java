@@ -82,14 +82,7 @@ public final class Cluster {
     public void publishArchive(Node primary, LocalState state) {
         leader = Optional.of(primary);
         int timeline = state.status().orElseThrow().timeline();
-        members.put(
-                primary.name,
-                Node.member(
-                        primary.name,
-                        primary.url(),
-                        Role.PRIMARY,
-                        timeline,
-                        Optional.of(primary.name)));
+        members.put(primary.name, Node.member(primary.name, primary.url(), Role.PRIMARY, timeline));
         archive = state.archive().after(archive);
     }
 

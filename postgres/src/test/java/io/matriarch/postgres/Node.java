@@ -399,12 +399,6 @@ public final class Node implements AutoCloseable {
     }
 
     public static Member member(String name, String url, Role role, int timeline) {
-        return member(name, url, role, timeline, Optional.empty());
-    }
-
-    /** A member without an ID runs Patroni. */
-    public static Member member(
-            String name, String url, Role role, int timeline, Optional<String> id) {
         return new Member(
                 name,
                 Optional.of(url),
@@ -423,7 +417,7 @@ public final class Node implements AutoCloseable {
                 Optional.empty(),
                 false,
                 Optional.empty(),
-                id,
+                Optional.empty(),
                 Optional.empty(),
                 Placement.NONE,
                 Optional.empty());

@@ -209,7 +209,8 @@ public final class ClusterCodec {
             flat.put(key, Json.compact(values));
         }
         if (status.archive().isPresent()) {
-            Map<String, Object> archive = ArchiveProgressCodec.values(status.archive().get());
+            Map<String, Object> archive =
+                    ArchiveProgressCodec.values(status.archive().get(), status.optime());
             fields.put(ArchiveProgressCodec.KEY, archive);
             flat.put(ArchiveProgressCodec.KEY, Json.compact(archive));
         }

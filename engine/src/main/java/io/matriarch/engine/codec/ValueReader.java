@@ -100,7 +100,10 @@ final class ValueReader {
                                                                                 .FINAL_POSITION))
                                                 .flatMap(TermCodec::finalPosition),
                                         object(fields, ArchiveProgressCodec.KEY)
-                                                .flatMap(ArchiveProgressCodec::read)))
+                                                .flatMap(
+                                                        it ->
+                                                                ArchiveProgressCodec.read(
+                                                                        it, fields))))
                 .orElse(ClusterStatus.NONE);
     }
 

@@ -15,6 +15,12 @@ public record ArchiveProgress(String systemId, WalPosition position, Optional<Ga
     /** The WAL from one position up to, but not including, another. */
     public record Gap(Lsn from, Lsn to) {}
 
+    /** Whether the segment of the primary's history that begins here is archived. */
+    public boolean covers(Lsn segment) {
+        return position.end().after(segment)
+                && gap.filter(it -> !it.from.after(segment) && it.to.after(segment)).isEmpty();
+    }
+
     /** The same with one gap that covers both. */
     public ArchiveProgress including(Gap other) {
         Gap first = gap.orElse(other);

@@ -1,7 +1,6 @@
 package io.matriarch.engine.replication;
 
 import io.matriarch.engine.model.ArchiveProgress;
-import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.WalPosition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,11 +60,13 @@ public final class ArchivePlanner {
         };
     }
 
-    /** On Kubernetes, Patroni leaves the progress of an earlier leader in place. */
-    public static Optional<ArchiveProgress> published(ClusterView view) {
-        return view.status()
-                .archive()
-                .filter(any -> view.leaderMember().filter(it -> it.id().isEmpty()).isEmpty());
+    /**
+     * Whether the member needs its slot in maintenance mode. The operator may then stop the daemon
+     * for long, and a slot that nothing advances would fill the disk.
+     */
+    public static boolean needsSlotInMaintenance(ArchiveFacts facts, ArchivePlan plan) {
+        return !plan.owed().isEmpty()
+                || facts.current() - facts.wal().number(plan.keepFrom()) > KEPT_WITHOUT_PROGRESS;
     }
 
     /**
@@ -112,10 +113,10 @@ public final class ArchivePlanner {
                 gapTo = Math.max(gapTo, number + 1);
             }
         }
-        while (gapFrom < gapTo && segments.archived().contains(wal.name(gapFrom))) {
+        while (gapFrom < gapTo && isArchived(gapFrom)) {
             gapFrom++;
         }
-        while (gapFrom < gapTo && segments.archived().contains(wal.name(gapTo - 1))) {
+        while (gapFrom < gapTo && isArchived(gapTo - 1)) {
             gapTo--;
         }
         oweGapAndCopies();
@@ -189,6 +190,12 @@ public final class ArchivePlanner {
     /** The first segment of this member's history that is neither archived nor in the gap. */
     private Optional<Long> position() {
         return progress.map(it -> Math.min(wal.number(it.position().end()), fork));
+    }
+
+    /** An {@code archive_library} may still have to archive what the daemon has queued for it. */
+    private boolean isArchived(long number) {
+        return segments.archived().contains(wal.name(number))
+                && !segments.queued().contains(wal.name(number));
     }
 
     private boolean isForArchiver(String name, ArchiveFacts.Primary primary) {

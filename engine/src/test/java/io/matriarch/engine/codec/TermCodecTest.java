@@ -156,7 +156,7 @@ class TermCodecTest {
     void theStatusHasTheProgressOfTheArchive() {
         String text =
                 """
-                {"optime":900,"matriarch_archive":{"system_id":"7",\
+                {"optime":900,"matriarch_archive":{"optime":900,"system_id":"7",\
                 "wal_branch":{"timeline":1,"switchpoints":[]},"wal_end":800,"gap_from":100,"gap_to":300}}""";
 
         ClusterStatus status = ValueReader.status(text);
@@ -168,6 +168,7 @@ class TermCodecTest {
                                 wal(Branch.FIRST, 800),
                                 Optional.of(new ArchiveProgress.Gap(new Lsn(100), new Lsn(300)))));
         assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
+        assertThat(ValueReader.status(text.replaceFirst("900", "950")).archive()).isEmpty();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.matriarch.postgres.lifecycle.Archiver;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.ArchiveHold;
+import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.PostmasterTracker;
@@ -66,14 +67,14 @@ public final class ArchiveOutbox {
      * @param slot the position of the member's slot; zero if it has none
      * @return the position to which that slot may advance; empty if the member needs none
      */
-    public Optional<Lsn> plan(Connection sql, ClusterView view, Optional<Branch> standby, Lsn slot)
+    public Optional<Lsn> plan(Connection sql, DcsCache dcs, Optional<Branch> standby, Lsn slot)
             throws IOException, SQLException {
         Server server = server();
         ArchiverState state = ArchiverState.query(sql);
         if (state.primary() != (server.role() == Role.PRIMARY)) {
             return Optional.of(slot).filter(any -> !slot.isZero()); // The role is changing.
         }
-        if (current().isEmpty()) {
+        if (current().filter(it -> !it.run().worker.cancellation.cancelled()).isEmpty()) {
             cancel();
             current =
                     Optional.of(
@@ -98,11 +99,12 @@ public final class ArchiveOutbox {
                                                 installation.get().dataPath(), state.timeline())
                                         .segments(state.segmentSize()))
                         : standby.map(branch -> new WalSegments(branch, state.segmentSize()));
-        if (wal.isEmpty()) {
-            return Optional.of(slot);
+        Optional<ClusterView> view = dcs.view();
+        if (wal.isEmpty() || view.isEmpty()) {
+            return slot.isZero() ? Optional.empty() : Optional.of(run.limit(state));
         }
         boolean idle = attempt.isDone();
-        OutboxWorker.Work work = run.plan(state, wal.get(), view, slot, idle);
+        OutboxWorker.Work work = run.plan(state, wal.get(), view.get(), slot, idle);
         ArchiveReport report =
                 work.plan()
                         .progress()
@@ -113,7 +115,19 @@ public final class ArchiveOutbox {
             wokenAfter = state.refused();
             server.postmaster().ifPresent(it -> Archiver.wake(it, installation.get().commands()));
         }
-        if (idle && !closed && run.worker.hasWork(work)) {
+        if (idle) {
+            startAttempt(run, work);
+        }
+        return Optional.of(work.plan().keepFrom())
+                .filter(
+                        any ->
+                                !dcs.paused()
+                                        || ArchivePlanner.needsSlotInMaintenance(
+                                                work.facts(), work.plan()));
+    }
+
+    private void startAttempt(OutboxRun run, OutboxWorker.Work work) {
+        if (!closed && run.worker.hasWork(work)) {
             attempt =
                     CompletableFuture.runAsync(() -> run.worker.attempt(work), background)
                             .exceptionally(
@@ -124,7 +138,6 @@ public final class ArchiveOutbox {
                                         return null;
                                     });
         }
-        return Optional.of(work.plan().keepFrom());
     }
 
     private Server server() {

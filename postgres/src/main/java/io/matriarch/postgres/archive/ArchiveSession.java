@@ -40,8 +40,12 @@ final class ArchiveSession implements AutoCloseable {
     static final class NotArchivedException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        NotArchivedException(String name, String reason) {
+        /** The command has run and exited by itself, as it does for a file that exists. */
+        final boolean refused;
+
+        NotArchivedException(String name, String reason, boolean refused) {
             super("could not archive \"%s\": %s".formatted(name, reason));
+            this.refused = refused;
         }
     }
 
@@ -138,7 +142,8 @@ final class ArchiveSession implements AutoCloseable {
             if (!isWritable()) {
                 throw new NotArchivedException(
                         name,
-                        "archive_command is not set, and the daemon cannot use an archive_library");
+                        "archive_command is not set, and the daemon cannot use an archive_library",
+                        false);
             }
             String command = NativeText.requireIntact("archive_command", archiveCommand);
             installation.get().files().write(ready, "");
@@ -150,7 +155,10 @@ final class ArchiveSession implements AutoCloseable {
                     && ++attempts < LOCK_ATTEMPTS
                     && cancellation.pause(LOCK_PAUSE));
             if (!checked(result).ok()) {
-                throw new NotArchivedException(name, describe(result));
+                throw new NotArchivedException(
+                        name,
+                        describe(result),
+                        result.code() > 0 && result.code() <= WalArchive.LAST_OWN_EXIT_CODE);
             }
         } finally {
             Files.deleteIfExists(ready);

@@ -11,6 +11,7 @@ import io.matriarch.engine.replication.ArchivePlanner;
 import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.engine.replication.WalSpace;
 import io.matriarch.postgres.conf.RestoreCommand;
+import io.matriarch.postgres.server.ArchiveHold;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
@@ -68,22 +69,13 @@ final class OutboxRun {
             throws IOException {
         long current = wal.number(server.position());
         Optional<ArchiveProgress> progress =
-                own.or(() -> ArchivePlanner.published(view))
-                        .filter(it -> it.systemId().equals(systemId));
+                own.or(() -> view.status().archive()).filter(it -> it.systemId().equals(systemId));
         Optional<String> stuck = Optional.empty();
         if (server.primary()) {
             progress = idle ? withFindings(progress, wal) : progress;
             stuck = repairQueue(server, wal, progress);
         }
         ArchiveFacts.Segments segments = segments(server);
-        FileStore disk = Files.getFileStore(files.wal());
-        WalSpace space =
-                new WalSpace(
-                        disk.getTotalSpace(),
-                        disk.getUsableSpace(),
-                        segments.present().size() * wal.size(),
-                        server.maxWalSize(),
-                        server.slotLimit());
         ArchiveFacts facts =
                 new ArchiveFacts(
                         systemId,
@@ -94,7 +86,7 @@ final class OutboxRun {
                                 : ArchiveFacts.Standby.in(view, installation.get().memberName()),
                         progress,
                         slot.isZero() ? current : wal.number(slot),
-                        space.room() / wal.size(),
+                        room(server, segments),
                         segments);
         ArchivePlan plan = ArchivePlanner.plan(facts);
         for (String name : plan.dequeued()) {
@@ -112,6 +104,24 @@ final class OutboxRun {
                 server.primary()
                         ? OptionalLong.of(isOverridden(server) ? 0 : server.archivedFiles())
                         : progress.stream().mapToLong(it -> it.position().end().bytes()).findAny());
+    }
+
+    /** The position before which the slot must keep no WAL, whatever the archive has. */
+    Lsn limit(ArchiverState server) throws IOException {
+        long room = room(server, segments(server)) * server.segmentSize();
+        return new Lsn(Math.max(0, server.position().bytes() - room));
+    }
+
+    private long room(ArchiverState server, ArchiveFacts.Segments segments) throws IOException {
+        FileStore disk = Files.getFileStore(files.wal());
+        WalSpace space =
+                new WalSpace(
+                        disk.getTotalSpace(),
+                        disk.getUsableSpace(),
+                        segments.present().size() * server.segmentSize(),
+                        server.maxWalSize(),
+                        server.slotLimit());
+        return space.room() / server.segmentSize();
     }
 
     private ArchiveFacts.Segments segments(ArchiverState server) throws IOException {
@@ -193,6 +203,7 @@ final class OutboxRun {
                                                     Optional.empty()))
                                     .advancedTo(begin)
                                     .withoutGap());
+            ArchiveHold.release(installation.get());
             worker.historyChecked = true;
             worker.unknownBefore = OptionalLong.empty();
         } else if (worker.gapBackedUp) {

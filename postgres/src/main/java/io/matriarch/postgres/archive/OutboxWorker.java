@@ -176,27 +176,10 @@ final class OutboxWorker {
     /** A copy can also be of an abandoned timeline, or of a gap that the operator has accepted. */
     private static boolean isNeededForRecovery(String name, Work work) {
         WalSegments wal = work.facts().wal();
-        long number = wal.number(name);
         return wal.contains(name)
                 && work.plan()
                         .progress()
-                        .filter(
-                                it ->
-                                        number >= wal.number(it.position().end())
-                                                || it.gap()
-                                                        .filter(
-                                                                gap ->
-                                                                        number
-                                                                                        >= wal
-                                                                                                .number(
-                                                                                                        gap
-                                                                                                                .from())
-                                                                                && number
-                                                                                        < wal
-                                                                                                .number(
-                                                                                                        gap
-                                                                                                                .to()))
-                                                        .isPresent())
+                        .filter(it -> !it.covers(wal.start(wal.number(name))))
                         .isPresent();
     }
 

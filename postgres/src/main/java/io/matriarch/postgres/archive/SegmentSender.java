@@ -1,6 +1,7 @@
 package io.matriarch.postgres.archive;
 
 import io.matriarch.engine.replication.ArchiveFacts;
+import io.matriarch.engine.replication.WalSegments;
 import io.matriarch.postgres.archive.ArchiveSession.NotArchivedException;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
@@ -42,7 +43,7 @@ final class SegmentSender {
     /**
      * Returns the error of each segment that is still owed after a failure.
      *
-     * @param progress changes when the primary's archiver succeeds; empty if that is not known
+     * @param progress rises when the primary's archiver succeeds; empty if that is not known
      */
     Map<String, String> send(
             ArchiveSession archive, List<String> owed, ArchiveFacts facts, OptionalLong progress)
@@ -54,7 +55,7 @@ final class SegmentSender {
                     send(archive, name, facts);
                 }
             } catch (NotArchivedException e) {
-                if (!countsAsArchived(archive, name, facts, progress)) {
+                if (!countsAsArchived(e.refused && !archive.isReadable(), name, facts, progress)) {
                     errors.put(name, e.getMessage());
                 }
             }
@@ -90,9 +91,11 @@ final class SegmentSender {
      * Handles a refusal. If it is repeated although the archive has accepted other files, the
      * archive has a file of this name. That is either this segment, or a damaged file that {@code
      * restore_command} has revealed. A copy then keeps the segment, so that the slot can advance.
+     *
+     * @param mayExist the command has refused the segment, and the archive cannot be read
      */
     private boolean countsAsArchived(
-            ArchiveSession archive, String name, ArchiveFacts facts, OptionalLong progress)
+            boolean mayExist, String name, ArchiveFacts facts, OptionalLong progress)
             throws IOException {
         OptionalLong before = refused.putIfAbsent(name, OptionalLong.empty());
         if (before == null) {
@@ -101,9 +104,8 @@ final class SegmentSender {
         if (before.isEmpty()) {
             refused.put(name, progress);
         }
-        boolean acceptsOthers =
-                before.isPresent() && progress.isPresent() && !before.equals(progress);
-        if (acceptsOthers && !archive.isReadable() && archive.isWritable()) {
+        boolean acceptsOthers = before.isPresent() && progress.orElse(0) > before.getAsLong();
+        if (acceptsOthers && mayExist && isVouchedFor(name, facts)) {
             LOG.info(
                     "assuming that WAL segment {} is archived already, because archive_command accepts other files",
                     name);
@@ -116,6 +118,19 @@ final class SegmentSender {
             keep(file.get(), facts);
         }
         return false;
+    }
+
+    /** The primary's success says nothing about the command on the host of a standby. */
+    private static boolean isVouchedFor(String name, ArchiveFacts facts) {
+        WalSegments wal = facts.wal();
+        return facts.role() instanceof ArchiveFacts.Primary
+                || facts.progress()
+                        .filter(
+                                it ->
+                                        new WalSegments(it.position().branch(), wal.size())
+                                                .contains(name))
+                        .filter(it -> it.covers(wal.start(wal.number(name))))
+                        .isPresent();
     }
 
     private void keep(Path file, ArchiveFacts facts) {

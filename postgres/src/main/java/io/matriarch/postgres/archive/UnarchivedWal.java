@@ -5,9 +5,11 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.replication.ArchiveFacts;
 import io.matriarch.engine.replication.ArchivePlanner;
 import io.matriarch.engine.replication.WalSegments;
+import io.matriarch.postgres.conf.ArchiveCommand;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.AsyncArchiver;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.HalfRewound;
@@ -52,6 +54,21 @@ public record UnarchivedWal(
         keep(true, cancellation);
     }
 
+    /** The queue is now a copy of the source's, whose archiver must not find its files archived. */
+    public void afterRewind() {
+        if (ArchiveCommand.runsOnStandbys(installation.get().config().parameters())) {
+            return;
+        }
+        OutboxFiles files = new OutboxFiles(installation);
+        try {
+            for (String name : files.queue()) {
+                files.dequeue(name);
+            }
+        } catch (IOException e) {
+            LOG.warn("could not clear the archiver's queue after the rewind: {}", ErrorText.of(e));
+        }
+    }
+
     private void keep(boolean replaced, Cancellation cancellation) {
         Path data = installation.get().dataPath();
         Optional<ControlFile.Head> control = ControlFile.head(installation.get());
@@ -77,6 +94,14 @@ public record UnarchivedWal(
     private List<Path> atRisk(ControlFile.Head control, boolean replaced) throws IOException {
         OutboxFiles files = new OutboxFiles(installation);
         ArchiveFacts facts = facts(control, files);
+        if (replaced && !isArchiveBehind(facts)) {
+            FileTrees.delete(
+                    installation
+                            .get()
+                            .dataPath()
+                            .resolve("pg_replslot")
+                            .resolve(ArchiveProgress.SLOT));
+        }
         Optional<Lsn> slot =
                 replaced
                         ? Optional.empty()
@@ -95,6 +120,16 @@ public record UnarchivedWal(
             }
         }
         return segments;
+    }
+
+    /**
+     * Only then is the slot of use after a rewind. Nothing advances it until the member has caught
+     * up, so it would otherwise keep all WAL that the member fetches from the archive.
+     */
+    private static boolean isArchiveBehind(ArchiveFacts facts) {
+        return facts.progress()
+                .filter(it -> facts.wal().number(it.position().end()) < facts.current())
+                .isPresent();
     }
 
     private ArchiveFacts facts(ControlFile.Head control, OutboxFiles files) throws IOException {
@@ -118,7 +153,7 @@ public record UnarchivedWal(
                 dcs.view()
                         .map(view -> ArchiveFacts.Standby.in(view, installation.get().memberName()))
                         .orElse(new ArchiveFacts.Standby(0)),
-                dcs.view().flatMap(ArchivePlanner::published),
+                dcs.view().flatMap(view -> view.status().archive()),
                 current,
                 0,
                 files.segments(Set.of()));

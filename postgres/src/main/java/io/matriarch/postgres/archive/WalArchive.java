@@ -25,7 +25,7 @@ public final class WalArchive {
     private static final Logger log = LoggerFactory.getLogger(WalArchive.class);
 
     /** As in PostgreSQL, a higher exit code means a signal or a command that could not be run. */
-    private static final int LAST_NOT_FOUND_CODE = 125;
+    static final int LAST_OWN_EXIT_CODE = 125;
 
     /** For a command that a rewind waits for. */
     static final Duration LONG_LIMIT = Duration.ofHours(1);
@@ -176,7 +176,7 @@ public final class WalArchive {
                 throw new IOException("restore_command timed out for " + name);
             }
             boolean slow = System.nanoTime() - start >= stallTimeout().toNanos();
-            if (result.code() > (confirmsAbsence && slow ? 1 : LAST_NOT_FOUND_CODE)) {
+            if (result.code() > (confirmsAbsence && slow ? 1 : LAST_OWN_EXIT_CODE)) {
                 throw new IOException(
                         "restore_command failed for %s with exit code %d: %s"
                                 .formatted(name, result.code(), result.lastLine()));

@@ -138,6 +138,7 @@ public final class Rewinder {
             Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
             logResult(result);
             if (result.ok()) {
+                unarchived.afterRewind();
                 writeRecord(probe, readiness, leader);
                 return outcome(leader, result, marked);
             }

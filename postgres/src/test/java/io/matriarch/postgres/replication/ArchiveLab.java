@@ -77,16 +77,20 @@ final class ArchiveLab implements AutoCloseable {
 
     final Node first;
     final Cluster cluster;
+
+    /** The dynamic configuration. */
+    Map<String, Object> settings = Map.of();
+
     private final LogLines log = new LogLines(ArchiveOutbox.class);
     private final Path base;
     private final Tool tool;
-    private final Consumer<Node> settings;
+    private final Consumer<Node> setUp;
     private final List<Node> nodes = new ArrayList<>();
 
-    ArchiveLab(Path base, Tool tool, Consumer<Node> settings) throws IOException {
+    ArchiveLab(Path base, Tool tool, Consumer<Node> setUp) throws IOException {
         this.base = base;
         this.tool = tool;
-        this.settings = settings;
+        this.setUp = setUp;
         this.first = node("first");
         this.cluster = new Cluster(first);
     }
@@ -135,7 +139,7 @@ final class ArchiveLab implements AutoCloseable {
         node.parameters.put(
                 "archive_command", expand("! echo %f | grep -qsf @/refused && " + tool.push));
         node.recoveryConf = Map.of("restore_command", expand(tool.get));
-        settings.accept(node);
+        setUp.accept(node);
         node.reopen();
         return node;
     }
@@ -194,7 +198,7 @@ final class ArchiveLab implements AutoCloseable {
                 .ifPresentOrElse(
                         it -> cluster.publishArchive(it.getKey(), it.getValue()),
                         cluster::losesLeader);
-        running.keySet().forEach(node -> cluster.apply(node, Map.of()));
+        running.keySet().forEach(node -> cluster.apply(node, settings));
     }
 
     /** Runs cycles until the condition holds. */

@@ -14,11 +14,14 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
+import io.matriarch.postgres.archive.ArchiveOutbox;
 import io.matriarch.postgres.replication.ArchiveLab.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -228,6 +231,59 @@ class ArchiveRetentionTest {
         commit(first, "b");
         commit(first, "c");
         eventually().until(() -> slot(first).orElseThrow().after(before));
+    }
+
+    @Test
+    void inMaintenanceModeTheSlotExistsOnlyWhileTheArchiveIsBehind() throws Exception {
+        begin(node -> {});
+        lab.settings = Map.of("pause", true);
+        lab.await(() -> slot(first).isEmpty() && slot(next).isEmpty());
+
+        lab.refuse(".");
+        for (int i = 0; i < 17; i++) {
+            commit(first, "b", next);
+        }
+        lab.await(() -> slot(first).isPresent() && slot(next).isPresent());
+    }
+
+    @Test
+    void aRewindDropsTheSlotThatTheArchiveHasPassed() throws Exception {
+        begin(node -> {});
+        next.mustRun(new PostgresAction.Promote(0));
+        first.sql("INSERT INTO t VALUES ('diverged')");
+        commit(next, "b");
+        lab.awaitComplete(next);
+        lab.cycle();
+        lab.refuse(".");
+        String waiting = commit(next, "c");
+        next.sql("CHECKPOINT");
+
+        first.mustRun(new PostgresAction.Rewind(next.member(Role.PRIMARY)));
+
+        assertThat(first.data().resolve("pg_replslot")).isEmptyDirectory();
+        assertThat(first.data().resolve("pg_wal/archive_status/" + waiting + ".ready"))
+                .doesNotExist();
+    }
+
+    /** The archive works for the new primary, but not on the host of the former one. */
+    @Test
+    void aStandbyKeepsItsOnlyCopyWhileItsOwnCommandFails() throws Exception {
+        begin(node -> node.recoveryConf = Map.of());
+        next.mustRun(new PostgresAction.Promote(0));
+        next.sql("CHECKPOINT");
+        lab.refuse("^00000001");
+        String segment = commit(first, "diverged");
+        stop(first, StopMode.IMMEDIATE);
+        first.mustRun(new PostgresAction.Rewind(next.member(Role.PRIMARY)));
+        start(first, Optional.of(next));
+        try (LogLines log = new LogLines(ArchiveOutbox.class)) {
+            long end = System.nanoTime() + Duration.ofSeconds(8).toNanos();
+            lab.await(() -> !commit(next, "later").isEmpty() && System.nanoTime() > end);
+            assertThat(log.lines().toString()).contains("could not archive \"" + segment);
+        }
+
+        lab.acceptAll();
+        lab.await(() -> Files.exists(lab.archived(segment)));
     }
 
     @Test
