@@ -240,7 +240,7 @@ final class ChainRunner implements AutoCloseable {
         return true;
     }
 
-    /** Ends all faults, waits for the cluster to recover without an operator, and checks it. */
+    /** Ends all faults, waits for the cluster to recover, and checks it. */
     void finish() throws Exception {
         awaitPrimary();
         log("end of the chain");
@@ -248,12 +248,7 @@ final class ChainRunner implements AutoCloseable {
         cluster.links.unstall();
         cluster.startStoppedMembers();
         // The primary can still change, for example if a manual failover is pending.
-        cluster.within(
-                Checks.PATIENCE,
-                () ->
-                        findPrimary()
-                                && cluster.lagging(primary, cluster.nodes(), Duration.ofSeconds(2))
-                                        .isEmpty());
+        cluster.within(Checks.PATIENCE, () -> findPrimary() && standbysHaveCaughtUp());
         if (!findPrimary()) {
             throw new AssertionError("the cluster has no primary");
         }
@@ -264,6 +259,25 @@ final class ChainRunner implements AutoCloseable {
         List<Commit> kept = new ArrayList<>(workload.commits());
         kept.removeAll(confirmedLosses);
         new Checks(cluster, primary, Checks.PATIENCE).all(kept);
+    }
+
+    /** The only operator's step: the manual prescribes it after an interrupted rewind. */
+    private boolean standbysHaveCaughtUp() throws Exception {
+        List<Node> lagging = cluster.lagging(primary, cluster.nodes(), Duration.ofSeconds(2));
+        for (Node node : lagging) {
+            if (hasInterruptedRewind(node)) {
+                log("reinitializing " + node.name());
+                request(node, "/reinitialize", "{\"force\": true}");
+            }
+        }
+        return lagging.isEmpty();
+    }
+
+    /** Whether the member has logged that since the last line of {@link #log}. */
+    private static boolean hasInterruptedRewind(Node node) throws IOException {
+        return node.logLines("").reversed().stream()
+                .takeWhile(line -> !line.startsWith("== "))
+                .anyMatch(line -> line.contains("pg_rewind was interrupted"));
     }
 
     /** Writes to {@code chain.log}, and to the log of each member. */

@@ -114,6 +114,13 @@ public final class LeaderProbe {
      */
     public record Timelines(int timeline, List<HistoryLine> history, Lsn flushed) {}
 
+    /** Names the leader's timeline. Two promotions can choose the same number. */
+    String branch() throws SQLException {
+        Timelines there = timelinesWithHistory(Integer.MAX_VALUE);
+        Lsn begin = there.history().isEmpty() ? Lsn.ZERO : there.history().getLast().switchedAt();
+        return "on timeline %d from %s".formatted(there.timeline(), begin);
+    }
+
     /** With the history, also if the leader's timeline is older than the local one. */
     Timelines timelinesWithHistory(int known) throws SQLException {
         Timelines there = timelines(known);

@@ -68,7 +68,7 @@ final class PgRewind {
         this.missingWal = new MissingWal(installation);
     }
 
-    Commands.Result run(Member leader, Credentials login, Cancellation cancellation)
+    Commands.Result run(Member leader, String source, Credentials login, Cancellation cancellation)
             throws IOException {
         PostgresConfig config = installation.get().config();
         Map<String, String> keys =
@@ -98,7 +98,7 @@ final class PgRewind {
         try (UserFiles userFiles =
                 new UserFiles(installation.get(), settings.known("log_directory"))) {
             userFiles.prepare();
-            Commands.Result result = run(words, environment, cancellation);
+            Commands.Result result = run(words, environment, source, cancellation);
             while (!result.ok()
                     && !fetches
                     && restoreCommand.isPresent()
@@ -106,18 +106,21 @@ final class PgRewind {
                             result.output(),
                             NativeText.requireIntact("restore_command", restoreCommand.get()),
                             cancellation)) {
-                result = run(words, environment, cancellation);
+                result = run(words, environment, source, cancellation);
             }
             return result;
         }
     }
 
     private Commands.Result run(
-            List<String> words, Map<String, String> environment, Cancellation cancellation)
+            List<String> words,
+            Map<String, String> environment,
+            String source,
+            Cancellation cancellation)
             throws IOException {
         boolean again = halfRewound.present();
         boolean prepared = privateTimeline.isMarked();
-        halfRewound.begin();
+        halfRewound.begin(source);
         Commands.Result result =
                 installation.get().commands().run(words, environment, LIMIT, cancellation);
         if (result.code() < 0) {

@@ -130,17 +130,18 @@ public final class Rewinder {
                     Recovery.standbyOf(
                             Optional.of(
                                     new Upstream(leader.name(), leader.connUrl().orElseThrow()))));
-            Optional<ActionResult> unprepared = prepare(leader, cancellation);
+            String source = leader.name() + " " + probe.branch();
+            Optional<ActionResult> unprepared = prepare(leader, source, cancellation);
             if (unprepared.isPresent()) {
                 return unprepared.get();
             }
             boolean marked = halfRewound.present();
-            Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
+            Commands.Result result = pgRewind.run(leader, source, readiness.login(), cancellation);
             logResult(result);
             if (result.ok()) {
                 unarchived.afterRewind();
                 writeRecord(probe, readiness, leader);
-                return outcome(leader, result, marked);
+                return outcome(leader, source, result, marked);
             }
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
@@ -188,10 +189,16 @@ public final class Rewinder {
      *
      * @return how the action ends, if pg_rewind cannot run
      */
-    private Optional<ActionResult> prepare(Member leader, Cancellation cancellation)
+    private Optional<ActionResult> prepare(Member leader, String source, Cancellation cancellation)
             throws IOException, SQLException {
         if (halfRewound.present() && !privateTimeline.isMarked()) {
-            return Optional.empty(); // An earlier pg_rewind may have changed files.
+            // No local WAL says which pages came from the earlier source, so they would stay.
+            return halfRewound.beganFrom(source)
+                    ? Optional.empty()
+                    : Optional.of(
+                            new ActionResult.Failed(
+                                    "cannot rewind from %s: pg_rewind was interrupted under an earlier primary; reinitialize this member"
+                                            .formatted(leader.name())));
         }
         Divergence divergence = new Divergence(installation, tracker);
         int local =
@@ -238,11 +245,12 @@ public final class Rewinder {
      *
      * @param marked the data directory could not be started before this run
      */
-    private ActionResult outcome(Member leader, Commands.Result result, boolean marked)
+    private ActionResult outcome(
+            Member leader, String source, Commands.Result result, boolean marked)
             throws IOException {
         boolean skipped = result.output().contains(NOT_REQUIRED);
         if (skipped && marked && !halfRewound.present()) {
-            halfRewound.begin();
+            halfRewound.begin(source);
         }
         return skipped && (marked || result.output().contains(SAME_NUMBER))
                 ? new ActionResult.Failed(

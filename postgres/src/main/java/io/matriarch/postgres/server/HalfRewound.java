@@ -27,6 +27,8 @@ public final class HalfRewound {
     /** With {@code --progress} it says this last before it changes anything. */
     public static final String POINT_OF_NO_RETURN = "need to copy";
 
+    private static final String SOURCE = "source: ";
+
     private final Supplier<Installation> installation;
 
     public HalfRewound(Supplier<Installation> installation) {
@@ -77,7 +79,7 @@ public final class HalfRewound {
         return Optional.of(
                 "cannot start PostgreSQL: pg_rewind of %s did not finish and will be repeated"
                                 .formatted(installation.get().dataPath())
-                        + " when there is a leader; to reinitialize this member, run: matriarchctl"
+                        + " if its source is still the leader; to reinitialize this member, run: matriarchctl"
                         + " reinit %s %s; if you have replaced the data directory, remove %s"
                                 .formatted(
                                         installation.get().setup().scope(),
@@ -85,19 +87,28 @@ public final class HalfRewound {
                                         file()));
     }
 
-    /** Without the mark nothing may be changed. */
-    public void begin() throws Unmarked {
+    /** Whether the last pg_rewind has copied from this source. */
+    public boolean beganFrom(String source) throws IOException {
+        return ServerFiles.read(file())
+                .filter(it -> it.lines().anyMatch((SOURCE + source)::equals))
+                .isPresent();
+    }
+
+    /**
+     * Without the mark nothing may be changed.
+     *
+     * @param source the member and the timeline that pg_rewind copies from, in one line
+     */
+    public void begin(String source) throws Unmarked {
+        String text =
+                """
+                # pg_rewind of %s is running or did not finish.
+                # Remove this file if you have replaced the data directory.
+                %s
+                """
+                        .formatted(sign(), SOURCE + source);
         try {
-            installation
-                    .get()
-                    .files()
-                    .writePrivate(
-                            file(),
-                            "# pg_rewind of "
-                                    + sign()
-                                    + " is running or did not finish.\n"
-                                    + "# Remove this file if you have replaced the data"
-                                    + " directory.\n");
+            installation.get().files().writePrivate(file(), text);
         } catch (IOException e) {
             throw new Unmarked(file(), e);
         }

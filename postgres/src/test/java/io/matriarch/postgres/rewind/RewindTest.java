@@ -67,6 +67,41 @@ class RewindTest {
     }
 
     @Test
+    void anInterruptedRewindIsNotRepeatedFromAnotherTimeline() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b");
+                Node c = new Node(base, "c")) {
+            a.bootstrap();
+            a.sql("CREATE TABLE t AS SELECT 'old' AS x");
+            a.sql("CHECKPOINT");
+            Standbys.cloneFrom(a, b);
+            Standbys.cloneFrom(a, c);
+            String table = a.sql("SELECT pg_relation_filepath('t')");
+            b.mustRun(new PostgresAction.Promote(0));
+            b.sql("UPDATE t SET x = 'only on b'");
+            b.sql("CHECKPOINT");
+            c.mustRun(new PostgresAction.Promote(0));
+            c.sql("CHECKPOINT");
+            a.sql("CREATE TABLE mine ()");
+
+            // It copies one table, as pg_rewind does for a page that the local WAL has changed.
+            replacePgRewind(
+                    a,
+                    "echo 'pg_rewind: need to copy 9 MB' >&2; cp %s %s; exit 1"
+                            .formatted(b.data().resolve(table), table));
+            assertThat(a.run(new PostgresAction.Rewind(b.member(Role.PRIMARY))))
+                    .isInstanceOf(ActionResult.Failed.class);
+            a.programs = Map.of();
+            reopen(a);
+
+            assertThat(a.run(new PostgresAction.Rewind(c.member(Role.PRIMARY))))
+                    .isInstanceOf(ActionResult.Failed.class)
+                    .asString()
+                    .contains("interrupted under an earlier primary; reinitialize");
+        }
+    }
+
+    @Test
     void neitherAReadOnlyKeyNorLostGrantsStopItAndTheLogIsKept() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
@@ -117,14 +152,18 @@ class RewindTest {
         }
     }
 
-    private void breaksOff(Node node, PostgresAction rewind) throws Exception {
-        Path program = base.resolve("pg_rewind");
-        Files.writeString(
-                program,
-                "#!/bin/sh\necho 'pg_rewind: need to copy 9 MB' >&2\necho 'no more'\nexit 1\n");
+    private Path replacePgRewind(Node node, String script) throws Exception {
+        Path program = Files.writeString(base.resolve("pg_rewind"), "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         node.programs = Map.of("pg_rewind", Node.binaries().relativize(program).toString());
         reopen(node);
+        return program;
+    }
+
+    private void breaksOff(Node node, PostgresAction rewind) throws Exception {
+        Path program =
+                replacePgRewind(
+                        node, "echo 'pg_rewind: need to copy 9 MB' >&2; echo 'no more'; exit 1");
         assertThat(node.run(rewind)).isInstanceOf(ActionResult.Failed.class);
         isCancelled(node, program, rewind);
         node.programs = Map.of();
