@@ -46,9 +46,6 @@ public final class ArchiveOutbox {
     private volatile CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
     private volatile boolean closed;
 
-    /** The last refused file that has left the archiver's queue. */
-    private Optional<String> wokenAfter = Optional.empty();
-
     public ArchiveOutbox(
             Supplier<Installation> installation,
             PostmasterTracker tracker,
@@ -111,9 +108,17 @@ public final class ArchiveOutbox {
                         .<ArchiveReport>map(ArchiveReport.Known::new)
                         .orElse(new ArchiveReport.Off());
         current = Optional.of(new Current(server, run, report, false));
-        if (state.primary() && work.stuck().isEmpty() && !state.refused().equals(wokenAfter)) {
-            wokenAfter = state.refused();
-            server.postmaster().ifPresent(it -> Archiver.wake(it, installation.get().commands()));
+        if (state.primary()
+                && state.refused().isPresent()
+                && work.stuck().isEmpty()
+                && !work.facts().segments().queued().isEmpty()) {
+            server.postmaster()
+                    .ifPresent(
+                            it ->
+                                    Archiver.skip(
+                                            state.refused().get(),
+                                            it,
+                                            installation.get().commands()));
         }
         if (idle) {
             startAttempt(run, work);

@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param command blank if the server has none, or uses an {@code archive_library}
  * @param altered ALTER SYSTEM has set the command or the library
- * @param refused the last file that the archiver could not archive
+ * @param refused the file that the archiver could not archive, until its next success
  * @param timeline zero on a standby
  * @param position how far the server has written or replayed
  */
@@ -38,7 +38,9 @@ record ArchiverState(
                        SELECT FROM pg_catalog.pg_settings
                         WHERE name IN ('archive_command', 'archive_library')
                           AND sourcefile LIKE '%%/postgresql.auto.conf') END,
-                   last_failed_wal, archived_count,
+                   CASE WHEN last_failed_time > COALESCE(last_archived_time, '-infinity')
+                        THEN last_failed_wal END,
+                   archived_count,
                    pg_catalog.pg_size_bytes(pg_catalog.current_setting('wal_segment_size')),
                    pg_catalog.pg_size_bytes(pg_catalog.current_setting('max_wal_size')),
                    pg_catalog.pg_size_bytes(COALESCE(pg_catalog.current_setting('max_slot_wal_keep_size', true), '-1')),

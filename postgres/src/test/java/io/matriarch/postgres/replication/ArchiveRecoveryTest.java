@@ -205,7 +205,7 @@ class ArchiveRecoveryTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"PLAIN", "PGBACKREST"})
+    @EnumSource(names = {"PLAIN", "PGBACKREST", "PGBACKREST_ASYNC"})
     @Tag("long")
     void twoPromotionsFromOneSegmentDoNotBlockTheArchiver(Tool tool) throws Exception {
         begin(tool, node -> {});
@@ -232,6 +232,30 @@ class ArchiveRecoveryTest {
         commit(behind, "b");
         lab.awaitChecked(behind, 3);
         assertThat(lab.recover(behind)).isEqualTo("a,b");
+    }
+
+    /** pgBackRest's asynchronous mode waits like this for a file that has left the queue. */
+    @Test
+    @Tag("long")
+    void aSecondAttemptWithARefusedPartialSegmentDoesNotBlockTheArchiver() throws Exception {
+        String slowRefusal = "case %f in *.partial) mkdir ../tried || sleep 300; exit 1;; esac; ";
+        begin(
+                Tool.PLAIN,
+                node ->
+                        node.parameters.put(
+                                "archive_command",
+                                slowRefusal + node.parameters.get("archive_command")));
+        Node next = lab.standby("next", lab.first);
+        commit(lab.first, "a", next);
+        lab.awaitComplete(lab.first);
+        stop(lab.first, StopMode.IMMEDIATE);
+        next.mustRun(new PostgresAction.Promote(1));
+        eventually().until(() -> Files.exists(next.home.resolve("tried")));
+        Thread.sleep(2000); // The archiver waits a second before its next attempt.
+
+        commit(next, "b");
+        lab.awaitChecked(next, 2);
+        assertThat(lab.recover(next)).isEqualTo("a,b");
     }
 
     /** pgBackRest's asynchronous mode goes on after a segment has failed. */
