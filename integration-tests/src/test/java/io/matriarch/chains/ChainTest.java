@@ -30,7 +30,7 @@ class ChainTest {
         assertThatThrownBy(() -> Chain.parse("backlog")).hasMessageContaining("MODE:EVENT");
     }
 
-    /** With 8% each, 60 chains have both sequences in 99 of 100 runs. */
+    /** With 8% each, 60 chains have both sequences in 99% of the runs. */
     @Test
     void theSequencesOfTheFixedChainsAreFrequent() {
         assertThat(
