@@ -355,8 +355,9 @@ final class PostgresWiring {
                         reconnector,
                         new StandbyRepair(installation, blockers, recoveryPoint),
                         slots);
-        Duty retention =
-                duties.archive(new ArchiveRetention(lifecycle, dcs, observations, slots, outbox));
+        ArchiveRetention archiveSlot =
+                new ArchiveRetention(lifecycle, dcs, observations, slots, outbox);
+        Duty retention = duties.archive(archiveSlot);
         Applier applier = new Applier(duties.list(retention), lanes.applying(), actionRuns);
 
         // The ports, and the procedures
@@ -521,6 +522,7 @@ final class PostgresWiring {
         shutdown =
                 List.of(
                         () -> running.forEach(Cancellation::cancel),
+                        () -> lanes.applying().execute(archiveSlot::close),
                         () -> lanes.applying().execute(slots::close),
                         archive::close,
                         restoreCommand::close,

@@ -2,6 +2,7 @@ package io.matriarch.engine.replication;
 
 import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.WalPosition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,9 @@ import java.util.stream.LongStream;
 public final class ArchivePlanner {
     /** Under a leader that publishes no progress, a standby keeps this many segments. */
     private static final int KEPT_WITHOUT_PROGRESS = 16;
+
+    /** Enough for the archiver, and for a cycle each of the leader and of a standby. */
+    private static final Duration USUAL_DELAY = Duration.ofMinutes(1);
 
     private final ArchiveFacts facts;
     private final WalSegments wal;
@@ -61,12 +65,18 @@ public final class ArchivePlanner {
     }
 
     /**
-     * Whether the member needs its slot in maintenance mode. The operator may then stop the daemon
-     * for long, and a slot that nothing advances would fill the disk.
+     * Whether the slot must outlast a daemon that stops in maintenance mode. Nothing advances it
+     * then, so it stays only if the archive is known to be behind by more than its usual delay.
+     *
+     * @param waited how long the oldest segment that the slot keeps has been complete, at least
      */
-    public static boolean needsSlotInMaintenance(ArchiveFacts facts, ArchivePlan plan) {
+    public static boolean isBehind(ArchiveFacts facts, ArchivePlan plan, Duration waited) {
+        // Without the leader's daemon, the progress stands still although the archive works.
+        boolean known =
+                facts.progress().isPresent() && !facts.role().equals(new ArchiveFacts.Standby(0));
+        long kept = facts.current() - facts.wal().number(plan.keepFrom());
         return !plan.owed().isEmpty()
-                || facts.current() - facts.wal().number(plan.keepFrom()) > KEPT_WITHOUT_PROGRESS;
+                || known && (kept > KEPT_WITHOUT_PROGRESS || waited.compareTo(USUAL_DELAY) > 0);
     }
 
     /**
@@ -221,6 +231,7 @@ public final class ArchivePlanner {
                 List.copyOf(owed),
                 dequeued,
                 wal.start(Math.clamp(keepFrom, oldest, facts.current())),
+                keepFrom < oldest && progress.isPresent(),
                 next);
     }
 }

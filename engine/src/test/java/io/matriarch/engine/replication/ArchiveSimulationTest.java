@@ -60,6 +60,7 @@ class ArchiveSimulationTest {
                                                         plan.owed(),
                                                         plan.dequeued(),
                                                         facts.wal().start(facts.current()),
+                                                        false,
                                                         plan.progress()))),
                 Arguments.of(
                         "A2",
@@ -136,6 +137,7 @@ class ArchiveSimulationTest {
                                                         List.of(),
                                                         plan.dequeued(),
                                                         plan.keepFrom(),
+                                                        false,
                                                         plan.progress()))));
     }
 

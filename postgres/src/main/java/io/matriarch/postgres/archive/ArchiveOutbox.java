@@ -123,12 +123,8 @@ public final class ArchiveOutbox {
         if (idle) {
             startAttempt(run, work);
         }
-        return Optional.of(work.plan().keepFrom())
-                .filter(
-                        any ->
-                                !dcs.paused()
-                                        || ArchivePlanner.needsSlotInMaintenance(
-                                                work.facts(), work.plan()));
+        run.slot.update(work.facts(), work.plan(), System.nanoTime());
+        return Optional.of(work.plan().keepFrom());
     }
 
     private void startAttempt(OutboxRun run, OutboxWorker.Work work) {
@@ -168,6 +164,11 @@ public final class ArchiveOutbox {
     /** The running server does not archive, which only a restart can change. */
     public boolean isOff() {
         return current().filter(Current::off).isPresent();
+    }
+
+    /** The slot is known to keep no WAL that is overdue for the archive. */
+    public boolean archiveKeepsUp() {
+        return current().filter(it -> it.run().slot.archiveKeepsUp()).isPresent();
     }
 
     /** What the primary could not add to the archive. Reads no disk. */

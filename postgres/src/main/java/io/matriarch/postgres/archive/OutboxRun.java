@@ -31,6 +31,7 @@ final class OutboxRun {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveOutbox.class);
 
     final OutboxWorker worker;
+    final SlotWatch slot = new SlotWatch();
 
     private final Supplier<Installation> installation;
     private final OutboxFiles files;

@@ -107,6 +107,6 @@ record MissingCommits(
                 order.isTest()
                         ? text
                         : text
-                                + ". To get them, restore again with --to-end when the archive has them; a member's commits need a primary that archives its WAL. To go on without them, add --accept-data-loss");
+                                + ". To include them, the cluster needs a primary whose archiver works; then restore again with --to-end. To go on without them, add --accept-data-loss");
     }
 }

@@ -255,14 +255,12 @@ final class ArchiveLab implements AutoCloseable {
 
     /** Waits until a new primary has checked the history files too. */
     void awaitChecked(Node leader, int timeline) {
-        await(
-                () ->
-                        log.lines()
-                                .toString()
-                                .contains(
-                                        "checked the WAL archive up to the start of timeline "
-                                                + timeline));
+        awaitLogged("checked the WAL archive up to the start of timeline " + timeline);
         awaitComplete(leader);
+    }
+
+    void awaitLogged(String text) {
+        await(() -> log.lines().toString().contains(text));
     }
 
     /** Lets each of these standbys remove the WAL that it does not keep on purpose. */

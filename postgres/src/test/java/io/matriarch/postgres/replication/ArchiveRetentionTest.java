@@ -199,6 +199,7 @@ class ArchiveRetentionTest {
                                 < 4 * ArchiveLab.SEGMENT);
         removeOldWal(first, next);
         assertThat(next.data().resolve("pg_wal/" + lost)).doesNotExist();
+        lab.awaitLogged("gives up the unarchived WAL before");
 
         failOver(first, next);
         lab.acceptAll();
@@ -234,16 +235,27 @@ class ArchiveRetentionTest {
     }
 
     @Test
-    void inMaintenanceModeTheSlotExistsOnlyWhileTheArchiveIsBehind() throws Exception {
+    void maintenanceModeKeepsTheSlotUntilADaemonStopsWhileTheArchiveKeepsUp() throws Exception {
         begin(node -> {});
         lab.settings = Map.of("pause", true);
-        lab.await(() -> slot(first).isEmpty() && slot(next).isEmpty());
-
         lab.refuse(".");
+        String oldest = commit(first, "b", next);
         for (int i = 0; i < 17; i++) {
-            commit(first, "b", next);
+            commit(first, "c", next);
+            removeOldWal(first, next);
+            lab.cycle();
         }
-        lab.await(() -> slot(first).isPresent() && slot(next).isPresent());
+        next.reopen();
+        removeOldWal(first, next);
+        assertThat(next.data().resolve("pg_wal/" + oldest)).exists();
+
+        lab.acceptAll();
+        commit(first, "d", next);
+        lab.awaitComplete(first);
+        lab.awaitSlots(first, next);
+        next.postgres.close();
+        next.open();
+        assertThat(next.sql("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
     }
 
     @Test
