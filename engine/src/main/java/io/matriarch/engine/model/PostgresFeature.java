@@ -24,6 +24,8 @@ public enum PostgresFeature {
     PROMOTION_RESUMES_REPLAY(13),
     /** {@code pg_stat_wal_receiver.written_lsn} replaces {@code received_lsn}. */
     WAL_RECEIVER_WRITTEN_LSN(13),
+    /** The parameter {@code log_parameter_max_length}. */
+    LOG_PARAMETER_MAX_LENGTH(13),
     /** {@code pg_replication_slots.wal_status}. */
     SLOT_WAL_STATUS(13),
     /** {@code pg_rewind --restore-target-wal}. */
