@@ -347,8 +347,7 @@ public final class MemberProcess {
             DecisionLane decision) {
         return new RestoreService(
                 postgres.procedures(),
-                new RestoreConnections(
-                        member, store, clients::forCluster, () -> local.config().poolers()),
+                new RestoreConnections(member, store, clients::forCluster, local::config),
                 decision,
                 () -> local.config().restore(),
                 backups);

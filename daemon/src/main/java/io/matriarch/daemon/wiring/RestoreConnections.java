@@ -5,7 +5,8 @@ import io.matriarch.engine.api.StepDocuments.Comparison;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
-import io.matriarch.engine.config.PoolersConfig;
+import io.matriarch.engine.config.BootstrapConfig;
+import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.restore.RestoredEnd;
@@ -22,20 +23,25 @@ final class RestoreConnections extends ClusterConnections implements RestoreClus
     private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(90);
     private static final Duration COMPARE_LIMIT = Duration.ofSeconds(25);
 
-    private final Supplier<Optional<PoolersConfig>> poolers;
+    private final Supplier<LocalConfig> config;
 
     RestoreConnections(
             MemberControl member,
             ClusterStore store,
             Supplier<RestClient> client,
-            Supplier<Optional<PoolersConfig>> poolers) {
+            Supplier<LocalConfig> config) {
         super("/restore", member, store, client);
-        this.poolers = poolers;
+        this.config = config;
     }
 
     @Override
     public Optional<String> poolerRole() {
-        return poolers.get().map(config -> config.login().get("user"));
+        return config.get().poolers().map(poolers -> poolers.login().get("user"));
+    }
+
+    @Override
+    public Map<String, Object> bootstrapSettings() {
+        return config.get().bootstrap().map(BootstrapConfig::dcs).orElse(Map.of());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.matriarch.postgres.restore;
 
-import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RebuildSettings;
@@ -130,8 +129,14 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
     }
 
     private Map<String, Object> settingsOfIncoming() throws IOException {
-        return RebuildSettings.of(cluster.read())
-                .orElseGet(() -> MaintenanceRunCodec.without(DynamicCache.read(incoming.data())));
+        ClusterView view = cluster.read();
+        return RebuildSettings.of(view)
+                .orElseGet(
+                        () ->
+                                RebuildSettings.ofBackup(
+                                        DynamicCache.read(incoming.data()),
+                                        cluster.bootstrapSettings(),
+                                        view));
     }
 
     /** The member's own server must be stopped. Returns the new timeline. */

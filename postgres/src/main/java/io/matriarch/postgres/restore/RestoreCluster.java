@@ -18,6 +18,9 @@ public interface RestoreCluster extends ProcedureCluster {
     /** The role in {@code poolers.username}. */
     Optional<String> poolerRole();
 
+    /** {@code bootstrap.dcs} in this member's file. */
+    Map<String, Object> bootstrapSettings();
+
     /** Replaces the settings in the DCS, and waits until the HA loop has read them. */
     void replaceSettings(Map<String, Object> settings) throws IOException;
 }
