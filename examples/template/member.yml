@@ -6,10 +6,13 @@ store:
   hosts: ['127.0.0.1:7000']
 restapi:
   listen: 127.0.0.1:8008
+ctl:
+  # List the REST API of every member. A member without data creates no database until all of them have responded.
+  members: ['127.0.0.1:8008']
 bootstrap:
   dcs:
     short_ttl: 10
-    # synchronous_mode: true
+    synchronous_mode: true
     postgresql: {use_pg_rewind: true}
   initdb:
     - encoding: UTF8

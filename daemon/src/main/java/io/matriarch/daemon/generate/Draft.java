@@ -34,6 +34,7 @@ final class Draft {
         document.put("name", OwnHost.name().orElse(OPEN));
         document.put("log", usual("log", "type", "level", "traceback_level", "format"));
         document.put("restapi", restapi());
+        document.put("ctl", map("members", List.of(OPEN)));
         if (Declarations.stores().stream().noneMatch(environment::containsKey)) {
             document.put("etcd3", map("hosts", List.of(OPEN)));
         }
@@ -43,13 +44,13 @@ final class Draft {
         return DynamicConfig.patch(document, environment);
     }
 
-    /** The sample with a short lease, except on Consul, which by default grants none below 20 s. */
+    /** The synchronous sample. It has a short lease, except on Consul, whose minimum is 20 s. */
     Map<String, Object> forNewCluster(Map<String, Object> environment) {
-        Map<String, Object> lease = map("bootstrap", map("dcs", map("short_ttl", SHORT_TTL)));
-        return sample(
-                environment.containsKey("consul")
-                        ? environment
-                        : DynamicConfig.patch(lease, environment));
+        Map<String, Object> dcs = map("synchronous_mode", true);
+        if (!environment.containsKey("consul")) {
+            dcs.put("short_ttl", SHORT_TTL);
+        }
+        return sample(DynamicConfig.patch(map("bootstrap", map("dcs", dcs)), environment));
     }
 
     private Map<String, Object> restapi() {

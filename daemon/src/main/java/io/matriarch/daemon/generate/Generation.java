@@ -132,6 +132,10 @@ public record Generation(
             if (Declarations.stores().contains(key)) {
                 text.append("\n# DCS sections: ").append(String.join(", ", supportedStores()));
             }
+            if (key.equals("ctl")) {
+                text.append("\n# members: HOST:PORT of each member's REST API. A member without")
+                        .append(" data creates no database until all of them have responded.");
+            }
             if (key.equals("bootstrap")) {
                 text.append("\n# dcs: ").append(meaning(Declarations.DYNAMIC));
             }

@@ -77,6 +77,8 @@ final class ServerDraft {
         all.putAll(parameters);
         postgresql.put("parameters", all);
         dcs.put("postgresql", postgresql);
+        // The server keeps its mode, and any synchronous_standby_names in its own files.
+        dcs.put("synchronous_mode", false);
         sample.put("dcs", dcs);
         return sample;
     }

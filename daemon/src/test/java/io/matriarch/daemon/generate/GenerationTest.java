@@ -116,6 +116,7 @@ class GenerationTest {
         ConfigCheck check = checked(file);
         PostgresConfig postgres = check.config().orElseThrow().postgresql().orElseThrow();
         assertThat(check.text("scope")).contains("sales");
+        assertThat(check.value("bootstrap.dcs.synchronous_mode")).contains(false);
         assertThat(postgres.listen().port()).isEqualTo(5499);
         assertThat(postgres.superuser().values()).containsOnlyKeys("username", "password");
         assertThat(postgres.replication().password()).contains("rep");

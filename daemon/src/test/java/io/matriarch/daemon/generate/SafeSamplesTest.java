@@ -43,6 +43,9 @@ class SafeSamplesTest {
                     softly.assertThat(config.restapi().flatMap(RestApiConfig::password))
                             .as("REST API password")
                             .isPresent();
+                    softly.assertThat(config.bootstrap().orElseThrow().dcs())
+                            .containsEntry("synchronous_mode", true);
+                    softly.assertThat(config.ctl().members()).as("ctl.members").isNotEmpty();
                     softly.assertThat(postgres.usePgRewind()).as("use_pg_rewind").isTrue();
                     softly.assertThat(postgres.basebackupOptions()).contains("--checkpoint=fast");
                     softly.assertThat(config.bootstrap().orElseThrow().initdb())
