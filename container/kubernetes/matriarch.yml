@@ -8,9 +8,15 @@ kubernetes:
 restapi:
   listen: 0.0.0.0:8008
   authentication: {username: admin}
+ctl:
+  # All members. If Kubernetes has lost the cluster's state, a Pod without data waits for them and creates no empty database.
+  members: ['demo-0.demo-members:8008', 'demo-1.demo-members:8008', 'demo-2.demo-members:8008']
 bootstrap:
   # Used only when the cluster is created. Later, use "matriarchctl edit-config".
   dcs:
+    # A commit is acknowledged only when a replica has it. With fewer than three members, turn strict mode off.
+    synchronous_mode: true
+    synchronous_mode_strict: true
     # The primary keeps accepting writes while the API server is down, as long as it reaches all members.
     failsafe_mode: true
     postgresql:
@@ -25,12 +31,16 @@ postgresql:
   data_dir: /pgdata/data
   basebackup: {checkpoint: fast}
   authentication:
-    superuser: {username: postgres}
-    replication: {username: replicator}
-    rewind: {username: rewind_user}
+    # Members connect to Pod IPs, which no certificate can name. So they check that it is the cluster's own certificate.
+    superuser: {username: postgres, sslmode: verify-ca, sslrootcert: /etc/matriarch-tls/ca.crt}
+    replication: {username: replicator, sslmode: verify-ca, sslrootcert: /etc/matriarch-tls/ca.crt}
+    rewind: {username: rewind_user, sslmode: verify-ca, sslrootcert: /etc/matriarch-tls/ca.crt}
   pg_hba:
     - local all all peer
-    - host replication replicator all scram-sha-256
-    - host all all all scram-sha-256
+    - hostssl replication replicator all scram-sha-256
+    - hostssl all all all scram-sha-256
   parameters:
     password_encryption: scram-sha-256
+    ssl: 'on'
+    ssl_cert_file: /etc/matriarch-tls/tls.crt
+    ssl_key_file: /etc/matriarch-tls/tls.key

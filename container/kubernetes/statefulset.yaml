@@ -3,6 +3,7 @@ kind: StatefulSet
 metadata:
   name: demo
 spec:
+  # ctl.members in matriarch.yml lists the same members.
   replicas: 3
   serviceName: demo-members
   # A replica is not ready without a primary. With OrderedReady, demo-0 could wait forever for a primary that is not started.
@@ -88,12 +89,16 @@ spec:
           volumeMounts:
             - {name: pgdata, mountPath: /pgdata}
             - {name: settings, mountPath: /etc/matriarch, readOnly: true}
+            - {name: tls, mountPath: /etc/matriarch-tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
             - {name: sockets, mountPath: /var/run/postgresql}
             - {name: shm, mountPath: /dev/shm}
       volumes:
         - name: settings
           configMap: {name: demo-settings}
+        # PostgreSQL accepts a key that belongs to root only if others cannot read it. 288 is the octal mode 0440.
+        - name: tls
+          secret: {secretName: demo-tls, defaultMode: 288}
         - name: tmp
           emptyDir: {}
         - name: sockets

@@ -203,11 +203,18 @@ class KubernetesDeploymentTest {
         kubectl(matriarchctl + "switchover demo --force --candidate " + candidate.name()).checked();
         awaitHealthy();
         assertThat(primary()).isSameAs(candidate);
-        kubectl(matriarchctl + "edit-config demo --force -s synchronous_mode=true").checked();
+        kubectl(matriarchctl + "edit-config demo --force --pg work_mem=9MB").checked();
         cluster.await(
-                "a synchronous standby",
-                () -> kubectl(matriarchctl + "list").checked().contains("Sync Standby"));
-        kubectl(matriarchctl + "edit-config demo --force -s synchronous_mode=false").checked();
+                "the new setting", () -> sql(candidate, "SHOW work_mem").output().equals("9MB"));
+    }
+
+    @Test
+    void replicationIsStrictAndEncrypted() throws Exception {
+        assertThat(kubectl("exec demo-0 -- matriarchctl show-config").checked())
+                .contains("synchronous_mode: true", "synchronous_mode_strict: true");
+        String encrypted =
+                "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl";
+        assertThat(sql(primary(), encrypted).checked()).isEqualTo("2");
     }
 
     @Test
@@ -291,7 +298,8 @@ class KubernetesDeploymentTest {
 
     /** Waits until the Services lead to a primary and to the two replicas that stream from it. */
     private static void awaitHealthy() {
-        String streaming = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'";
+        String streaming =
+                "SELECT count(*), count(*) FILTER (WHERE sync_state = 'sync') FROM pg_stat_replication WHERE state = 'streaming'";
         cluster.await(
                 "a primary and two replicas",
                 () -> {
@@ -301,7 +309,7 @@ class KubernetesDeploymentTest {
                             && replicas.size() == 2
                             && !replicas.contains(primary.get(0))
                             && cluster.pods().stream().allMatch(RunningPod::isReady)
-                            && sql(primary.get(0), streaming).output().equals("2");
+                            && sql(primary.get(0), streaming).output().equals("2|1");
                 });
     }
 

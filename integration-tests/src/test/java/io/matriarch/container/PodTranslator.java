@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -59,12 +60,24 @@ final class PodTranslator {
                     mount.required("mountPath").asText(),
                     mount.path("readOnly").asBoolean());
         }
-        Path hosts = podDirectory().resolve("hosts");
-        Files.writeString(
-                hosts,
-                "127.0.0.1 localhost\n%s %s\n"
-                        .formatted(network.address(), text("/metadata/name")));
-        return spec.bind(hosts, "/etc/hosts", true);
+        return spec.bind(publishAddress(), "/etc/hosts", true);
+    }
+
+    /**
+     * Replaces cluster DNS with a hosts file that all Pods share. It is written in place and never
+     * gets shorter, because running containers have it mounted.
+     */
+    private Path publishAddress() throws IOException {
+        Path hosts = directory.resolve("hosts");
+        String name = text("/metadata/name");
+        List<String> lines =
+                new ArrayList<>(
+                        Files.exists(hosts)
+                                ? Files.readAllLines(hosts)
+                                : List.of("127.0.0.1 localhost"));
+        lines.removeIf(line -> line.contains(" " + name + " "));
+        lines.add("%s %s %<s.%s".formatted(network.address(), name, text("/spec/subdomain")));
+        return Files.write(hosts, lines, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     }
 
     private static long bytes(JsonNode quantity) {
@@ -120,6 +133,8 @@ final class PodTranslator {
             Command.run("chmod", "777", path.toString()).checked();
         } else if (volume.has("configMap")) {
             writeConfigMap(volume.get("configMap"), path);
+        } else if (volume.has("secret")) {
+            writeSecret(volume.get("secret"), path);
         } else {
             for (JsonNode source : volume.requiredAt("/projected/sources")) {
                 project(source, path);
@@ -172,6 +187,20 @@ final class PodTranslator {
         JsonNode map = api.get(namespacePath + "/configmaps/" + reference.get("name").asText());
         for (Map.Entry<String, JsonNode> file : map.required("data").properties()) {
             Files.writeString(path.resolve(file.getKey()), file.getValue().asText());
+        }
+    }
+
+    /** The files belong to root and to the Pod's fsGroup. */
+    private void writeSecret(JsonNode reference, Path path)
+            throws IOException, InterruptedException {
+        JsonNode secret =
+                api.get(namespacePath + "/secrets/" + reference.get("secretName").asText());
+        String mode = Integer.toOctalString(reference.required("defaultMode").asInt());
+        for (Map.Entry<String, JsonNode> entry : secret.required("data").properties()) {
+            Path file = path.resolve(entry.getKey());
+            Files.write(file, Base64.getDecoder().decode(entry.getValue().asText()));
+            Command.run("chgrp", security("fsGroup"), file.toString()).checked();
+            Command.run("chmod", mode, file.toString()).checked();
         }
     }
 
