@@ -174,6 +174,7 @@ class GenerateTest {
             String text = generated(ctl, "haproxy", "--port", "6000");
             assertThat(text)
                     .contains("bind *:6000\n", "bind *:6001\n")
+                    .contains("OPTIONS /replica?replication_state=streaming&lag=16MB\n")
                     .contains("    server db_one 10.0.0.1:5432 check port 8008\n")
                     .contains("    server db_one_2 db_one:5433 check port 8008\n")
                     .contains("    server ____ [fd00::3]:5432 check addr 127.80.8.3 port 6000\n")
@@ -395,17 +396,17 @@ class GenerateTest {
     @Test
     void poolersSitBehindHaproxyOrFollowByThemselves() throws IOException {
         try (CtlRun ctl = new CtlRun().threeMembers()) {
-            assertThat(generated(ctl, "pgbouncer", "--user", "look up"))
+            assertThat(generated(ctl, "pgbouncer", "--no-tls", "--user", "look up"))
                     .contains("* = host=127.0.0.1 port=5000\n", "listen_port = 6432\n")
                     .contains("auth_user = look up\n");
-            assertThat(generated(ctl, "pgbouncer", "--direct", "--port", "7432"))
+            assertThat(generated(ctl, "pgbouncer", "--no-tls", "--direct", "--port", "7432"))
                     .contains("%include " + PrimaryFollower.PGBOUNCER.file() + "\n")
                     .contains("listen_port = 7432\n")
                     .doesNotContain("host=127.0.0.1", "auth_user");
             assertThat(generated(ctl, "pgbouncer", "--part", "callback", "--port", "7432"))
                     .contains("\nhost=127.0.0.1,port=15431@http://127.0.0.1:")
                     .contains("-p 7432 -U pgbouncer");
-            assertThat(generated(ctl, "pgpool")).contains("port = 9999\n");
+            assertThat(generated(ctl, "pgpool", "--no-tls")).contains("port = 9999\n");
             assertThat(ctl.requests).as("nobody is asked for a state").isEmpty();
         }
     }
@@ -413,12 +414,12 @@ class GenerateTest {
     @Test
     void adminUserAddsWhatTheDaemonsNeed() throws IOException {
         try (CtlRun ctl = new CtlRun().threeMembers()) {
-            assertThat(generated(ctl, "pgbouncer"))
+            assertThat(generated(ctl, "pgbouncer", "--no-tls"))
                     .doesNotContain("admin_users", "matriarch_primary");
-            assertThat(generated(ctl, "pgbouncer", "--admin-user", "ha"))
+            assertThat(generated(ctl, "pgbouncer", "--no-tls", "--admin-user", "ha"))
                     .contains("\nadmin_users = ha\n")
                     .contains("\nmatriarch_primary = host=127.0.0.1 port=5000 dbname=postgres\n");
-            assertThat(refused(ctl, "generate", "pgbouncer", "--admin-user", "a,b"))
+            assertThat(refused(ctl, "generate", "pgbouncer", "--no-tls", "--admin-user", "a,b"))
                     .contains("admin_users");
         }
     }

@@ -10,9 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A generated pooler offers TLS to the clients of a cluster that has TLS, or there is a warning.
- */
+/** A generated pooler has TLS, unless the operator declines it. */
 class PoolerTlsTest {
     @TempDir private Path directory;
 
@@ -21,7 +19,7 @@ class PoolerTlsTest {
         String member = "-c " + cluster().resolve("a/matriarch.yml");
         assertThat(run(member + " generate pgbouncer").out())
                 .contains(
-                        "\nclient_tls_sslmode = prefer\n",
+                        "\nclient_tls_sslmode = require\n",
                         "\nclient_tls_cert_file = /etc/matriarch/member.pem\n",
                         "\nclient_tls_key_file = /etc/matriarch/member.pem\n");
         assertThat(run(member + " generate pgpool").out())
@@ -36,8 +34,13 @@ class PoolerTlsTest {
     void onAnotherHostItNeedsTheOption(String program) throws IOException {
         String command = "-c " + cluster().resolve("matriarchctl.yml") + " generate " + program;
         CtlRun.Result without = run(command);
-        assertThat(without.out()).isEqualTo(run("generate " + program).out());
-        assertThat(without.err()).startsWith("Warning").contains("--tls-cert");
+        assertThat(without.code()).isOne();
+        assertThat(without.out()).isEmpty();
+        assertThat(without.err()).contains("--tls-cert", "--no-tls");
+
+        CtlRun.Result declined = run(command + " --no-tls");
+        assertThat(declined.out()).contains("listen_addr").doesNotContain("client_tls", "ssl = on");
+        assertThat(declined.err()).isEmpty();
 
         CtlRun.Result with = run(command + " --tls-cert /tls/a.crt --tls-key /tls/a.key");
         assertThat(with.out()).containsPattern("cert.*/tls/a.crt.*\n.*key.*/tls/a.key");
@@ -51,25 +54,21 @@ class PoolerTlsTest {
                 "postgresql: {parameters: {ssl: on, ssl_cert_file: a.crt, ssl_key_file: a.key}}",
                 "postgresql: {parameters: {ssl: on, ssl_cert_file: /a, ssl_key_file: /a, ssl_passphrase_command: x}}",
                 "bootstrap: {dcs: {postgresql: {parameters: {ssl: 'on'}}}}",
-                "ctl: {members: ['https://h1:8008']}"
+                "postgresql: {parameters: {ssl: off, ssl_cert_file: /a, ssl_key_file: /a}}",
+                "ctl: {members: ['http://h1:8008']}"
             })
-    void aCertificateThatItCannotUseGetsAWarning(String config) throws IOException {
+    void isRefusedWithoutACertificateThatItCanUse(String config) throws IOException {
         CtlRun.Result result = withConfig("scope: demo\n" + config);
-        assertThat(result.out()).doesNotContain("client_tls");
+        assertThat(result.out()).isEmpty();
         assertThat(result.err()).contains("--tls-cert");
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "scope: demo",
-                "{scope: demo, postgresql: {parameters: {ssl: off, ssl_cert_file: /a, ssl_key_file: /a}}}",
-                "{scope: other, postgresql: {parameters: {ssl: on, ssl_cert_file: /a, ssl_key_file: /a}}}"
-            })
-    void aClusterWithoutTlsGetsNeither(String config) throws IOException {
-        CtlRun.Result result = withConfig(config);
-        assertThat(result.out()).doesNotContain("client_tls");
-        assertThat(result.err()).isEmpty();
+    @Test
+    void theCertificateOfAnotherClusterIsNotUsed() throws IOException {
+        CtlRun.Result result =
+                withConfig(
+                        "{scope: other, postgresql: {parameters: {ssl: on, ssl_cert_file: /a, ssl_key_file: /a}}}");
+        assertThat(result.err()).contains("--tls-cert");
     }
 
     @ParameterizedTest
@@ -79,6 +78,7 @@ class PoolerTlsTest {
                 "pgbouncer --tls-cert a.crt",
                 "pgpool --tls-cert /it's.crt",
                 "pgbouncer --part callback --tls-cert /a.crt",
+                "pgbouncer --no-tls --tls-cert /a.crt",
                 "haproxy --tls-cert /a.crt"
             })
     void refusesAnOptionThatWouldNotWork(String arguments) throws IOException {

@@ -125,7 +125,9 @@ public final class PoolerHosts {
 
     private String local(int host, String text) throws IOException {
         String rest = "127.0.0.1:" + lab.members().get(0).restPort();
-        return text.replaceAll(
+        // The lab has no certificates.
+        return text.replace("--tls-cert /etc/pgbouncer/server.pem", "--no-tls")
+                .replaceAll(
                         "/etc/(pgbouncer|haproxy|matriarch)|/var/(lib|run)/postgresql",
                         file(host, "").toString())
                 .replace(

@@ -66,7 +66,7 @@ final class RoutingPrograms {
     int pgbouncer(List<Integer> haproxy) throws Exception {
         int port = LoopbackPorts.free(1).get(0);
         startPgbouncer(
-                generated("pgbouncer", "--port", Integer.toString(port))
+                generated("pgbouncer", "--no-tls", "--port", Integer.toString(port))
                         .replace("port=5000", "port=" + haproxy.get(0))
                         .replace("port=5001", "port=" + haproxy.get(1))
                         .replace(";app_readonly", "postgres_readonly")
@@ -80,7 +80,7 @@ final class RoutingPrograms {
         String number = Integer.toString(port);
         String script = generated("pgbouncer", "--part", "callback", "--port", number);
         Path callback = callback("pgbouncer-callback", script);
-        startPgbouncer(generated("pgbouncer", "--direct", "--port", number));
+        startPgbouncer(generated("pgbouncer", "--direct", "--no-tls", "--port", number));
         return new Following(port, callback);
     }
 
@@ -131,7 +131,7 @@ final class RoutingPrograms {
         accounts("pgpool", "pool_passwd");
         String folder = lab.directory().toString();
         String text =
-                generated("pgpool", "--port", Integer.toString(ports.get(0)))
+                generated("pgpool", "--no-tls", "--port", Integer.toString(ports.get(0)))
                         .replace("port0 = 5000", "port0 = " + haproxy.get(0))
                         .replace("port1 = 5001", "port1 = " + haproxy.get(1))
                         .replace("listen_addresses = '*'", "listen_addresses = '127.0.0.1'");

@@ -252,7 +252,7 @@ final class GenerateCommand extends CtlCommand {
     }
 
     private Optional<PoolerCertificate> certificate(Routing pooler) {
-        return tls.certificate(pooler, clusterConfig(), console());
+        return tls.certificate(pooler, clusterConfig());
     }
 
     /** Empty if the configuration is that of another cluster. */

@@ -3,7 +3,7 @@ package io.matriarch.cli.command;
 import io.matriarch.cli.generate.Part;
 import io.matriarch.cli.generate.PoolerCertificate;
 import io.matriarch.cli.generate.Routing;
-import io.matriarch.cli.terminal.Console;
+import io.matriarch.cli.terminal.CtlError;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -26,7 +26,17 @@ final class PoolerTlsOptions {
             description = "The private key for --tls-cert (default: in the same file).")
     private Optional<String> keyFile = Optional.empty();
 
+    @Option(
+            names = "--no-tls",
+            description =
+                    "For pgbouncer and pgpool: offer no TLS, so that the clients' queries and results are not encrypted.")
+    private boolean declined;
+
     void check(Part part, CommandLine command) {
+        if (declined && (file.isPresent() || part != Part.CONFIG)) {
+            throw new ParameterException(
+                    command, "--no-tls applies only to --part config, and not with --tls-cert");
+        }
         if (keyFile.isPresent() && file.isEmpty()) {
             throw new ParameterException(command, "--tls-key requires --tls-cert");
         }
@@ -42,24 +52,22 @@ final class PoolerTlsOptions {
     }
 
     /**
-     * Warns if the cluster has TLS and no certificate is known. A guessed path would keep the
-     * pooler from starting on a host that is not a member.
+     * Empty only with {@code --no-tls}. A guessed path would keep the pooler from starting on a
+     * host that is not a member.
      *
      * @param config the configuration file in use
      */
-    Optional<PoolerCertificate> certificate(
-            Routing pooler, Map<String, Object> config, Console console) {
+    Optional<PoolerCertificate> certificate(Routing pooler, Map<String, Object> config) {
+        if (declined) {
+            return Optional.empty();
+        }
         Optional<PoolerCertificate> certificate =
                 file.map(path -> new PoolerCertificate(path, keyFile.orElse(path)))
                         .or(() -> PoolerCertificate.ofMember(config));
-        if (certificate.isEmpty() && PoolerCertificate.clusterHasTls(config)) {
-            String effect =
-                    pooler == Routing.PGPOOL
-                            ? "Pgpool-II will use no TLS, with clients or with PostgreSQL"
-                            : "PgBouncer will offer no TLS to clients";
-            console.errorLine(
-                    "Warning: the cluster uses TLS, but %s, so a connection with sslmode=require or verify-full will fail. Name a certificate with --tls-cert; on a member of a generated cluster, that is /etc/matriarch/member.pem."
-                            .formatted(effect));
+        if (certificate.isEmpty()) {
+            throw new CtlError(
+                    "Cannot generate the file of %s without a TLS certificate; name one with --tls-cert, such as /etc/matriarch/member.pem on a member of a generated cluster, or use --no-tls for unencrypted connections"
+                            .formatted(pooler.word()));
         }
         return certificate;
     }

@@ -74,9 +74,12 @@ public record HaproxyFile(
             %7$s%4$s
             backend standbys
                 balance leastconn
-                # Use "/replica?lag=16MB" to exclude standbys that lag by more than 16 MB.
-                option httpchk OPTIONS /replica
+                # A standby gets clients only while it streams, and lags by at most 16 MB of WAL.
+                option httpchk OPTIONS /replica?replication_state=streaming&lag=16MB
                 http-check expect status 200
+                # Its sessions outlast a switchover or a burst of WAL, which fail the check for less than 3 s.
+                # A standby that does not accept a connection gets no more clients.
+                default-server fall 12 observe layer4 error-limit 1 on-error sudden-death
             %4$s%8$s""";
 
     private static final String TLS_COMMENT =

@@ -93,8 +93,8 @@ public record PgbouncerFile(
     private static final String CLIENT_TLS =
             """
 
-            ; TLS for clients. "require" rejects clients without TLS. Reload PgBouncer when the certificate is renewed.
-            client_tls_sslmode = prefer
+            ; Clients must use TLS; "prefer" also accepts those without it. Reload PgBouncer when the certificate is renewed.
+            client_tls_sslmode = require
             client_tls_cert_file = %s
             client_tls_key_file = %s
             """;

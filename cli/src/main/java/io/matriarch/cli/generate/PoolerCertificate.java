@@ -32,18 +32,6 @@ public record PoolerCertificate(String file, String keyFile) {
         return usable ? Optional.of(new PoolerCertificate(file, keyFile)) : Optional.empty();
     }
 
-    /**
-     * Whether the configuration shows that the cluster has TLS. A file for matriarchctl describes
-     * only the REST API, so TLS there counts too.
-     */
-    public static boolean clusterHasTls(Map<String, Object> config) {
-        return isOn(config, PARAMETERS + "ssl")
-                || isOn(config, "bootstrap.dcs." + PARAMETERS + "ssl")
-                || !text(config, "restapi.certfile").isEmpty()
-                || !text(config, "ctl.cacert").isEmpty()
-                || text(config, "ctl.members").contains("https://");
-    }
-
     private static boolean isOn(Map<String, Object> config, String path) {
         return text(config, path).matches("(?i)on|true|yes|1");
     }

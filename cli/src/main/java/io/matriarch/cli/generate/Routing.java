@@ -12,10 +12,18 @@ import java.util.stream.Collectors;
  */
 public enum Routing {
     HAPROXY("--port", "--fast-checks"),
-    PGBOUNCER("--port", "--user", "--part", "--direct", "--admin-user", "--tls-cert", "--tls-key"),
+    PGBOUNCER(
+            "--port",
+            "--user",
+            "--part",
+            "--direct",
+            "--admin-user",
+            "--tls-cert",
+            "--tls-key",
+            "--no-tls"),
     KEEPALIVED("--member", "--address", "--interface"),
     NGINX("--port", "--part"),
-    PGPOOL("--port", "--user", "--part", "--tls-cert", "--tls-key"),
+    PGPOOL("--port", "--user", "--part", "--tls-cert", "--tls-key", "--no-tls"),
     SYSTEMD("--user", "--from");
 
     public static final String WORDS = "haproxy|pgbouncer|keepalived|nginx|pgpool|systemd";
