@@ -264,27 +264,34 @@ class BackupRepositoriesTest {
         until(() -> hosts.on(ADMIN, "journalctl -u s3"), text -> text.contains("API: https://"));
         setSection(
                 "{s3: {endpoint: '192.168.1.20:9000', bucket: demo-backups, access_key: demo-user, secret_key: wrong-secret},"
-                        + " encryption_key: right-key, options: {repo1-storage-ca-file: /etc/s3.crt}}");
+                        + " options: {repo1-storage-ca-file: /etc/s3.crt}}");
         assertThat(hosts.refused(APPLY))
                 .contains("could not use the repository", "403")
                 .doesNotContain("wrong-secret");
         hosts.edit(text -> text.replace("wrong-secret", "right-secret"));
-        assertThat(apply("")).contains(PASSED).doesNotContain("right-secret", "right-key");
+        String output = apply("");
+        String key = hosts.admin("cat demo/backup-encryption.key").strip();
+        assertThat(output)
+                .contains(PASSED, "demo/backup-encryption.key")
+                .doesNotContain("right-secret", key);
         hosts.sql(hosts.primary(), "create table orders as select generate_series(1, 1000) id");
 
-        hosts.edit(text -> text.replace("right-key", "wrong-key"));
+        hosts.edit(
+                text ->
+                        text.replace(
+                                " options: {repo1", " encryption_key: wrong-key, options: {repo1"));
         assertThat(hosts.refused(APPLY)).contains("check the encryption key");
-        hosts.edit(text -> text.replace("wrong-key", "right-key"));
+        hosts.edit(text -> text.replace(" encryption_key: wrong-key,", ""));
 
         String former = hosts.primary();
         hosts.on(former, "systemctl stop matriarch; systemctl start matriarch");
         awaitExplain(text -> text.contains("has no problems"));
         assertThat(hosts.primary()).isNotEqualTo(former);
-        findAndReplaceADamagedBackup();
+        findAndReplaceADamagedBackup(key);
         rebuild();
     }
 
-    private void findAndReplaceADamagedBackup() throws Exception {
+    private void findAndReplaceADamagedBackup(String key) throws Exception {
         hosts.admin("rm -r s3/demo-backups/pgbackrest/backup/demo/*F/bundle");
         hosts.refused(CTL + "restore demo --test");
         awaitExplain(text -> text.contains("restore_test_failed"));
@@ -293,7 +300,7 @@ class BackupRepositoriesTest {
         hosts.on("node2", "systemctl start matriarch-demo-restore-test");
         awaitExplain(text -> text.contains("has no problems"));
         for (String node : NODES) {
-            assertThat(hosts.on(node, "journalctl")).doesNotContain("right-secret", "right-key");
+            assertThat(hosts.on(node, "journalctl")).doesNotContain("right-secret", key);
         }
     }
 

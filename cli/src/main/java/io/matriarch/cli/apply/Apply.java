@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -106,6 +107,12 @@ public record Apply(
                 new Survey(
                         surroundings, ssh, directory, directory.render(cluster, renewal), options);
         Facts facts = survey.take();
+        Optional<ClusterSpec> completed =
+                facts.sections().stream().flatMap(it -> it.completed().stream()).findFirst();
+        if (completed.isPresent()) {
+            return new Apply(surroundings, directory, completed.get(), warnings, options)
+                    .planAndRun(ssh, renewal, first);
+        }
         ApplyPlan plan = plan(facts);
         plan.lines(cluster.name()).forEach(console::line);
         if (!plan.obstacles.isEmpty() || plan.partial && !first) {
@@ -136,6 +143,13 @@ public record Apply(
         if (plan.partial) {
             return planAndRun(ssh, Renewal.NONE, false);
         }
+        printResults(ssh, facts, plan, renewal);
+        return Verdict.DONE;
+    }
+
+    private void printResults(Ssh ssh, Facts facts, ApplyPlan plan, Renewal renewal)
+            throws InterruptedException {
+        Console console = surroundings.console();
         facts.sections().forEach(section -> section.summary().forEach(console::line));
         if (!plan.awaitsRestore && !facts.isStandbyCluster()) {
             new ClientLogins(console, facts.files(), directory, new VirtualIpProbe(ssh, facts))
@@ -152,7 +166,6 @@ public record Apply(
         } else if (renewal == Renewal.SWITCH_CA && facts.files().caStep() == Renewal.NONE) {
             console.line("No replacement of the CA is unfinished. To begin one, use --add-ca.");
         }
-        return Verdict.DONE;
     }
 
     private Consumer<ClusterView> saveDynamic(Facts facts) {

@@ -1,8 +1,10 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.BackupSteps.Check;
+import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.engine.model.RestoreTestResult;
 import java.nio.file.Path;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Plans the section {@code backup}, or its removal. Pure. */
 record BackupPlanner(BackupSetup setup) implements SectionPlanner {
@@ -20,12 +23,22 @@ record BackupPlanner(BackupSetup setup) implements SectionPlanner {
     }
 
     @Override
+    public Optional<ClusterSpec> completed() {
+        return setup.needsKey() ? Optional.of(BackupKey.generate(setup.cluster)) : Optional.empty();
+    }
+
+    @Override
     public void check(ApplyPlan plan) {
         new RepositoryChecks(setup, plan).check();
     }
 
     @Override
     public void beforeMembers(ApplyPlan plan) {
+        if (setup.lacksStanza() && setup.usesKeyFile()) {
+            plan.warn(
+                    "the new repository is encrypted with the key in %s; keep a copy of that file, because no backup can be restored without it",
+                    BackupKey.FILE);
+        }
         checkSharedDirectory(plan);
         expireBackups(plan);
         add(
@@ -225,7 +238,15 @@ record BackupPlanner(BackupSetup setup) implements SectionPlanner {
                     "  matriarchctl -c %s restore %s --to-end --promote"
                             .formatted(ctlConfig(), setup.cluster.name()));
         }
-        return setup.section.stream().map(this::schedule).toList();
+        return Stream.concat(setup.section.map(this::schedule).stream(), keyReminder().stream())
+                .toList();
+    }
+
+    private Optional<String> keyReminder() {
+        return Optional.of(
+                        "The backups are encrypted. Keep a copy of %s away from these servers: without that key, no backup can be restored."
+                                .formatted(Path.of(ctlConfig()).resolveSibling(BackupKey.FILE)))
+                .filter(any -> setup.usesKeyFile());
     }
 
     private String schedule(BackupSection section) {

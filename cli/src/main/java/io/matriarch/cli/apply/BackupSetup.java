@@ -1,6 +1,7 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.BackupHost.Fact;
+import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Repository;
@@ -155,6 +156,19 @@ final class BackupSetup {
 
     boolean lacksStanza() {
         return listing.filter(it -> it.systemId().isEmpty()).isPresent();
+    }
+
+    /** Whether this run would begin a repository in S3 without encryption, unasked. */
+    boolean needsKey() {
+        return lacksStanza()
+                && repository().isInS3()
+                && repository().key().isEmpty()
+                && !section.orElseThrow().decidesEncryption();
+    }
+
+    /** Whether the repository's key is that of {@link BackupKey#FILE}. */
+    boolean usesKeyFile() {
+        return facts.files().contents().containsKey(BackupKey.FILE);
     }
 
     Optional<BackupHost> memberWithData() {

@@ -1,7 +1,9 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.BackupHost.Fact;
+import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
+import io.matriarch.cli.generate.Repository;
 import io.matriarch.engine.config.dynamic.ConfigText;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ record RepositoryChecks(BackupSetup setup, ApplyPlan plan) {
                     .filter(BackupHost::isMember)
                     .forEach(host -> checks.checkSettings(setup.node(host).orElseThrow(), host));
             checkAccess();
+            checkKey();
             checkStanza();
             checkRebuild();
             warnOfExpiry(setup.section.get().keepDays());
@@ -111,6 +114,29 @@ record RepositoryChecks(BackupSetup setup, ApplyPlan plan) {
                 plan.warn("%s; run apply again when it is back", text);
             } else {
                 plan.refuse("%s", text);
+            }
+        }
+    }
+
+    /** The hosts can have the only copy of the key, which their new files would replace. */
+    private void checkKey() {
+        if (setup.section.orElseThrow().decidesEncryption()) {
+            return;
+        }
+        for (BackupHost host : setup.wanted) {
+            String installed = host.installedOption(Repository.KEY_OPTION);
+            if (host.get(Fact.REPOSITORY).equals(setup.repository().location())
+                    && !installed.isEmpty()
+                    && !setup.lacksStanza()
+                    && !setup.repository().key().equals(Optional.of(installed))) {
+                plan.refuse(
+                        "%s is encrypted, but this directory lacks its key; restore %s from your copy, or from the value of %s in %s on %s",
+                        setup.repository(),
+                        BackupKey.FILE,
+                        Repository.KEY_OPTION,
+                        BackupFiles.path(setup.cluster, BackupSection.CONFIG),
+                        host);
+                return;
             }
         }
     }

@@ -1,6 +1,8 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.ClusterSpec;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Plans a {@link io.matriarch.cli.generate.Section} of {@code cluster.yml}, such as the backups. It
@@ -8,6 +10,11 @@ import java.util.List;
  * have its files. Pure.
  */
 interface SectionPlanner {
+    /** The cluster with a secret that the survey has shown to be missing. It is surveyed again. */
+    default Optional<ClusterSpec> completed() {
+        return Optional.empty();
+    }
+
     /** Refuses what cannot work. Any refusal ends the run before its first step. */
     default void check(ApplyPlan plan) {}
 

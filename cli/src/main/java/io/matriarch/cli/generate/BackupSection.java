@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,7 +52,7 @@ public record BackupSection(
         SpecMapping fields =
                 file.nested(KEY, KEY, values)
                         .allowing(
-                                "host port path s3 allow_local_disk encryption_key keep_days hour test_days options");
+                                "host port path s3 allow_local_disk encryption_key unencrypted keep_days hour test_days options");
         Map<String, String> options = options(fields);
         return new BackupSection(
                 Map.of(KEY, values),
@@ -106,6 +107,18 @@ public record BackupSection(
                                             : Repository.line(fields, name));
                 });
         return options;
+    }
+
+    /** Whether {@code cluster.yml} has an encryption key, or declines one. */
+    public boolean decidesEncryption() {
+        Map<?, ?> values = (Map<?, ?>) document.get(KEY);
+        return values.containsKey(Repository.KEY_FIELD)
+                || Boolean.TRUE.equals(values.get(Repository.UNENCRYPTED_FIELD));
+    }
+
+    BackupSection withKey(String key) {
+        return new BackupSection(
+                document, repository.withKey(key), keepDays, hour, testDays, options);
     }
 
     /** Where a host has the backup files. One repository host can serve several clusters. */
@@ -165,8 +178,10 @@ public record BackupSection(
 
     @Override
     public Map<String, String> files(Inputs inputs) throws GeneralSecurityException, IOException {
-        return repository.host().isPresent()
-                ? BackupCertificates.render(inputs, repository.host().get())
-                : Map.of();
+        Map<String, String> files = new LinkedHashMap<>(BackupKey.files(this));
+        if (repository.host().isPresent()) {
+            files.putAll(BackupCertificates.render(inputs, repository.host().get()));
+        }
+        return files;
     }
 }

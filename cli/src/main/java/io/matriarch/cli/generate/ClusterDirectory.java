@@ -99,10 +99,9 @@ public final class ClusterDirectory {
                     "Could not read \"%s\": it does not exist or is not accessible; name the directory that \"generate cluster\" has created"
                             .formatted(file));
         }
-        return ClusterSpecFile.read(
-                file,
-                strict ? Set.of(Problem.Grade.ERROR, Problem.Grade.UNKNOWN) : Set.of(),
-                warnings);
+        Set<Problem.Grade> refused =
+                strict ? Set.of(Problem.Grade.ERROR, Problem.Grade.UNKNOWN) : Set.of();
+        return BackupKey.load(ClusterSpecFile.read(file, refused, warnings), this);
     }
 
     /**

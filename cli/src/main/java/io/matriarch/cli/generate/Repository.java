@@ -23,6 +23,12 @@ public record Repository(
         boolean allowsLocalDisk,
         String location,
         Map<String, String> options) {
+    /** The option of pgBackRest that has the encryption key. */
+    public static final String KEY_OPTION = "repo1-cipher-pass";
+
+    static final String KEY_FIELD = "encryption_key";
+    static final String UNENCRYPTED_FIELD = "unencrypted";
+
     private static final int DEFAULT_PORT = 8432;
     private static final Pattern ENDPOINT =
             Pattern.compile("(?:https://)?([\\w.-]+(:\\d{1,5})?)/?");
@@ -48,9 +54,12 @@ public record Repository(
                     "path", "must be an absolute path without spaces or special characters");
         }
         Map<String, String> options = new TreeMap<>(Map.of("repo1-path", path));
-        if (fields.values().containsKey("encryption_key")) {
-            options.put("repo1-cipher-type", "aes-256-cbc");
-            options.put("repo1-cipher-pass", line(fields, "encryption_key"));
+        boolean unencrypted = fields.optional(UNENCRYPTED_FIELD, Boolean.class).orElse(false);
+        if (fields.values().containsKey(KEY_FIELD)) {
+            if (unencrypted) {
+                throw fields.error(UNENCRYPTED_FIELD, "cannot be combined with \"encryption_key\"");
+            }
+            options.putAll(encryption(line(fields, KEY_FIELD)));
         }
         s3.ifPresent(it -> options.putAll(s3Options(it, extraOptions)));
         String prefix =
@@ -100,6 +109,25 @@ public record Repository(
             throw fields.error(key, "must be one line of text, without spaces at its ends");
         }
         return text;
+    }
+
+    private static Map<String, String> encryption(String key) {
+        return Map.of("repo1-cipher-type", "aes-256-cbc", KEY_OPTION, key);
+    }
+
+    Repository withKey(String key) {
+        Map<String, String> all = new TreeMap<>(options);
+        all.putAll(encryption(key));
+        return new Repository(host, port, directory, allowsLocalDisk, location, all);
+    }
+
+    /** Empty if the repository is not encrypted. */
+    public Optional<String> key() {
+        return Optional.ofNullable(options.get(KEY_OPTION));
+    }
+
+    public boolean isInS3() {
+        return directory.isEmpty();
     }
 
     /** Whether each member accesses the directory itself. */

@@ -2,7 +2,11 @@ package io.matriarch.cli.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
+import io.matriarch.cli.generate.ClusterSpec;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BackupPlannerTest {
     private static final String SYSTEM_ID = "7711187191231420287";
     private static final String CONFIG = "/etc/matriarch/backup-demo/pgbackrest.conf";
+
+    private static final String S3 =
+            "{s3: {endpoint: s3.test, bucket: b, access_key: a, secret_key: s}%s}";
 
     /** What backup.sh reports, by the host's address. */
     private final Map<String, Map<String, String>> found = new TreeMap<>();
@@ -135,6 +142,57 @@ class BackupPlannerTest {
         cluster.settings = Map.of("postgresql", Map.of("pg_hba", List.of("local all all md5")));
 
         assertThat(plan().titles()).last().isEqualTo("check that the primary archives its WAL");
+    }
+
+    private Optional<ClusterSpec> completed() {
+        return facts().sections().get(0).completed();
+    }
+
+    @Test
+    void aNewS3RepositoryGetsAKeyThatARebuildUses() throws IOException {
+        cluster.sections = cluster.readBackup(S3.formatted(""));
+        cluster.sections = completed().orElseThrow().sections();
+        assertThat(completed()).isEmpty();
+        assertThat(plan().warnings).anyMatch(it -> it.contains("keep a copy of that file"));
+        apply();
+        String option = "repo1-cipher-pass=" + Files.readString(cluster.file(BackupKey.FILE));
+        assertThat(on("h1").get("config")).contains(option).containsPattern("pass=\\w{48}\n");
+        assertThat(facts().sections().get(0).summary()).anyMatch(it -> it.contains(BackupKey.FILE));
+
+        loseAllMembers();
+        cluster.sections = cluster.readBackup(S3.formatted(""));
+        assertThat(completed()).isEmpty();
+        assertThat(plan().awaitsRestore).isTrue();
+        apply();
+        assertThat(on("h1").get("config")).contains(option);
+    }
+
+    @Test
+    void aDirectoryWithoutTheKeyDoesNotReplaceItOnTheHosts() throws IOException {
+        cluster.sections = cluster.readBackup(S3.formatted(""));
+        cluster.sections = completed().orElseThrow().sections();
+        apply();
+        Files.delete(cluster.file(BackupKey.FILE));
+        cluster.sections = cluster.readBackup(S3.formatted(""));
+        List.of("h1", "h2", "h3").forEach(host -> on(host).put("unreadable", "FormatError"));
+
+        assertThat(completed()).isEmpty();
+        assertThat(plan().obstacles).anyMatch(it -> it.contains("this directory lacks its key"));
+    }
+
+    @Test
+    void noKeyIsGeneratedForAnExistingRepositoryOrAgainstTheOperatorsChoice() throws IOException {
+        assertThat(completed()).as("on a repository host").isEmpty();
+        for (String choice : List.of("encryption_key: mine", "unencrypted: true")) {
+            cluster.sections = cluster.readBackup(S3.formatted(", " + choice));
+            assertThat(completed()).isEmpty();
+        }
+        apply();
+        assertThat(on("h1").get("config")).doesNotContain("cipher");
+
+        cluster.sections = cluster.readBackup(S3.formatted(""));
+        assertThat(completed()).isEmpty();
+        assertThat(plan().steps).isEmpty();
     }
 
     private static Arguments row(

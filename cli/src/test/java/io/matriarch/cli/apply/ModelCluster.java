@@ -15,6 +15,8 @@ import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +30,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 
 /**
  * Hosts and Raft voters in memory, on which the steps of a plan take effect. A node is written as
@@ -81,6 +84,18 @@ final class ModelCluster {
                         .toList();
         return new ClusterSpec(
                 "demo", parsed, List.of(), Path.of("/etc/matriarch"), "raft", settings);
+    }
+
+    /** The sections as {@code apply} reads them from the directory, with this {@code backup}. */
+    List<Section> readBackup(String section) throws IOException {
+        Path file = directory.path().resolve("cluster.yml");
+        String text = Files.readString(file).replaceFirst("(?m)^backup: .*\n", "");
+        Files.writeString(file, text + "backup: " + section + "\n");
+        return directory.read(true, Assertions::fail).sections();
+    }
+
+    Path file(String name) {
+        return directory.path().resolve(name);
     }
 
     private HostFacts host(String address) {

@@ -87,6 +87,7 @@ class BackupSectionTest {
                     {path: /a, keep_days: 0}                       | must be a whole number from 1 to
                     {path: /a, keep_days: 2 weeks}                 | must be a whole number
                     {path: /a, hour: 24}                           | must be a whole number from 0 to 23
+                    {path: /a, encryption_key: k, unencrypted: true} | cannot be combined
                     {path: /a, encryption_key: null}               | "encryption_key" of backup is missing
                     {path: /a, encryption_key: "hidden\\nb=c"}     | must be one line
                     {path: /a, options: {repo1-path: /b}}          | is set by apply
