@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of {@code generate cluster}, {@code member} and {@code certificates}. */
 class GenerateClusterTest {
@@ -64,6 +66,77 @@ class GenerateClusterTest {
                         .endsWith("------");
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            a=h1 b=h2 c=h3                |                                                    | true
+            a=h1 b=h2 --witness w=h3      |                                                    | false
+            a=h1                          |                                                    | false
+            a=h1 b=h2 c=h3                | tags: {nosync: true}                               | false
+            a=h1 b=h2 c=h3                | bootstrap: {dcs: {synchronous_mode_strict: false}} | false
+            a=h1 b=h2 c=h3                | bootstrap: {dcs: {synchronous_mode: false}}        |
+            a=h1 b=h2 c=h3 --asynchronous |                                                    |
+            """)
+    void isStrictIfAStandbyCanBeSpared(String members, String settings, String strict)
+            throws Exception {
+        Path more =
+                Files.writeString(
+                        directory.resolve("more.yml"),
+                        settings == null ? "namespace: /n/" : settings);
+        succeeds(create(members + " --settings " + more));
+        assertThat(config("a").text("bootstrap.dcs.synchronous_mode_strict"))
+                .isEqualTo(Optional.ofNullable(strict));
+        assertThat(config("a").text("bootstrap.dcs.check_timeline").isPresent())
+                .as("what the bootstrap of an asynchronous cluster adds is in the file")
+                .isEqualTo(strict == null);
+    }
+
+    @Test
+    void aThirdMemberDoesNotChangeTheMode() throws Exception {
+        succeeds(create("a=h1 b=h2 --witness w=h3"));
+        assertThat(generate("member " + file("") + " c=h4").err())
+                .contains("set synchronous_mode_strict: true");
+        assertThat(config("c").text("bootstrap.dcs.synchronous_mode_strict")).contains("false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/usr/lib/postgresql/12/bin, , ", "/usr/pgsql-13/bin, 1s, 0", "/opt/bin, 1s, 0"})
+    void theLogOfSlowQueriesHasNoBindParameters(String binDir, String duration, String length)
+            throws Exception {
+        succeeds(generate("cluster demo a=h1 --bin-dir " + binDir + " -o " + file("")));
+        String parameters = "bootstrap.dcs.postgresql.parameters.";
+        assertThat(config("a").text(parameters + "log_min_duration_statement"))
+                .isEqualTo(Optional.ofNullable(duration));
+        assertThat(config("a").text(parameters + "log_parameter_max_length"))
+                .isEqualTo(Optional.ofNullable(length));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files %s", "certificates %s", "member %s b=h2"})
+    void secretsFromAGitCheckoutBecomePrivate(String command) throws Exception {
+        succeeds(create("a=h1 --database app --backup h9"));
+        List<Path> secrets = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(file(""))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+                if (Files.readString(file).matches("(?s).*(-BEGIN PRIVATE| password: |:app:).*")) {
+                    secrets.add(file);
+                }
+            }
+        }
+        succeeds(generate(command.formatted(file(""))));
+        assertThat(secrets).contains(file("ca.key"), file("app.pgpass"), file("cluster.yml"));
+        for (Path file : secrets) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .as(file.toString())
+                    .isEqualTo("rw-------");
+        }
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file("ca.crt"))))
+                .isEqualTo("rw-r--r--");
     }
 
     @Test

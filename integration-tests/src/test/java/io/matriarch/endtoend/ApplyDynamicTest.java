@@ -48,18 +48,20 @@ class ApplyDynamicTest extends ApplyFixture {
                 "PGPASSWORD=intern /usr/lib/postgresql/15/bin/psql -h 192.168.1.1%d -U intern postgres -c ''";
         hosts.admin(login.formatted(1));
         addRule("host all intern all reject");
+        assertThat(hosts.admin(CTL + "show-config")).contains("synchronous_mode_strict: true");
+        hosts.edit(text -> text.replace("_strict: true", "_strict: false"));
         hosts.edit(
                 text ->
                         text.replaceFirst(
                                 "( *)short_ttl: 10",
-                                "$1short_ttl: 12\n$1synchronous_mode_strict: true\n$1slots: {standby: {type: physical}}"));
+                                "$1short_ttl: 12\n$1slots: {standby: {type: physical}}"));
         chores.killIn("try the new access rules", "");
         assertThat(chores.apply("")).contains("short_ttl: 10 -> 12");
         for (int host = 1; host <= 3; host++) {
             assertThat(hosts.refused(login.formatted(host))).contains("pg_hba.conf rejects");
         }
         assertThat(hosts.admin(CTL + "show-config"))
-                .contains("short_ttl: 12", "synchronous_mode_strict: true");
+                .contains("short_ttl: 12", "synchronous_mode_strict: false");
         awaitSlots("1");
 
         removeLines("intern|synchronous_mode_strict|slots:");

@@ -125,7 +125,9 @@ class ApplyMembersTest extends ApplyFixture {
         hosts.lose(lost);
         chores.failures();
         remove(lost);
-        assertThat(chores.apply("")).contains("add a witness");
+        assertThat(chores.apply(""))
+                .contains("add a witness", "set synchronous_mode_strict: false");
+        hosts.edit(text -> text.replace("_strict: true", "_strict: false"));
         hosts.add("node8", address(8));
         add("name: node8, witness: true, host: " + address(8));
         // A witness has Type=simple, so systemd reports its start before this delay.
@@ -136,7 +138,7 @@ class ApplyMembersTest extends ApplyFixture {
         chores.failOver();
 
         hosts.edit(text -> text.replace("witness: true", "witness: false"));
-        chores.apply("");
+        assertThat(chores.apply("")).contains("set synchronous_mode_strict: true");
         assertThat(hosts.sql("node8", "select status from pg_stat_wal_receiver"))
                 .isEqualTo("streaming");
         chores.failOver();

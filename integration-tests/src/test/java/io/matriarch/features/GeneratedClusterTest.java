@@ -67,7 +67,9 @@ class GeneratedClusterTest {
                                     ports.get(2)));
             run(STUBS);
             start("read -r _ <start; echo $$ >pid; exec matriarch etc/matriarch.yml", "daemon.log");
-            assertThat(run("matriarchctl apply demo --force")).contains("JDBC, login verified");
+            assertThat(run("chmod -R go+rX demo; matriarchctl apply demo --force"))
+                    .contains("JDBC, login verified");
+            assertThat(run("stat -c %a demo/ca.key demo/app.pgpass").lines()).containsOnly("600");
             awaitCertificate(ports);
             String postmaster = run("head -n 1 data/postmaster.pid");
             assertThat(run("MATRIARCH_JAVA_OPTS=-Xlog:class+load matriarchctl apply demo").lines())
@@ -75,8 +77,9 @@ class GeneratedClusterTest {
                     .anyMatch(line -> line.contains(".NettyClientHandler source: shared"))
                     .noneMatch(line -> line.contains("] org.bouncycastle."));
 
+            changesPasswordsWhileCommitsWait();
             run(
-                    "sed -i 's/ password: /&new/' demo/cluster.yml; matriarchctl apply demo --force --renew-certificates --new-password app");
+                    "matriarchctl apply demo --force --renew-certificates --new-password app --overwrite-dynamic");
             assertThat(
                             run(
                                     "'%s/psql' -w \"$(cat demo/app.uri)\" -c 'create table t ()'"
@@ -94,6 +97,18 @@ class GeneratedClusterTest {
             assertThat(run(withoutCa.formatted(ports.get(1))))
                     .contains("from any member", "TLS settings");
         }
+    }
+
+    /** A wrong password can be the reason why no standby streams. */
+    private void changesPasswordsWhileCommitsWait() throws Exception {
+        String script =
+                """
+                matriarchctl -c demo/matriarchctl.yml edit-config --force -s synchronous_mode=false --pg synchronous_standby_names=absent
+                until grep -q absent data/postgresql.conf; do sleep 0.1; done
+                sed -i 's/ password: /&new/' demo/cluster.yml
+                matriarchctl apply demo --force --timeout 30
+                """;
+        assertThat(run(script)).contains("change the password", "Success");
     }
 
     private void takesBackRulesThatLockOutTheDaemon() throws Exception {

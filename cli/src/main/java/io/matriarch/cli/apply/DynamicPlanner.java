@@ -1,8 +1,7 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.SettingText;
-import io.matriarch.engine.model.Settings;
-import io.matriarch.engine.rest.ClusterSettings;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.engine.restore.RebuildSettings;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +55,6 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
             plan.differ("%s; %s", difference(path), remedy(path));
         }
         checkLogicalSlots();
-        if (turnsStrict() && facts.files().cluster().members().size() < 2) {
-            plan.refuse(
-                    "with synchronous_mode_strict and no standby, all commits would wait; add a member");
-        }
     }
 
     /** The leader reports a slot that it cannot create only after this run. */
@@ -106,14 +101,8 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
     }
 
     private boolean turnsStrict() {
-        return isStrict(merge.result().document()) && !isStrict(merge.live().document());
-    }
-
-    /** Whether commits wait if there is no standby. */
-    static boolean isStrict(Map<String, Object> document) {
-        Settings settings = ClusterSettings.of(document);
-        return settings.synchronousMode() != Settings.SynchronousMode.OFF
-                && settings.synchronous().strict();
+        return StrictMode.isOn(merge.result().document())
+                && !StrictMode.isOn(merge.live().document());
     }
 
     /**

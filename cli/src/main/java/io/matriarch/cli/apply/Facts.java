@@ -7,9 +7,11 @@ import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.Revision;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.rest.ClusterSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -81,9 +83,15 @@ record Facts(
                 overwriteDynamic);
     }
 
+    /** The dynamic configuration after this run. A new cluster gets that of {@code cluster.yml}. */
+    Map<String, Object> dynamic() {
+        return merge().map(it -> it.result().document())
+                .orElseGet(() -> DynamicSettings.of(files.cluster()));
+    }
+
     /** Whether commits need a standby after the change of the dynamic configuration. */
     boolean isStrict() {
-        return merge().filter(it -> DynamicPlanner.isStrict(it.result().document())).isPresent();
+        return StrictMode.isOn(dynamic());
     }
 
     /** Whether a member's file gets new pg_hba or pg_ident rules. */

@@ -2,6 +2,7 @@ package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.HostFacts.Fact;
 import io.matriarch.cli.generate.ClusterNode;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.RemovedMembers;
@@ -125,8 +126,8 @@ final class MembershipPlanner {
         }
         if (facts.isStrict()) {
             plan.refuse(
-                    "commits would wait without %s, because synchronous_mode_strict is on; add another member first",
-                    node.name());
+                    "commits would wait without %s, because synchronous_mode_strict is on; add another member first, or %s",
+                    node.name(), StrictMode.TURN_OFF);
         }
         plan.warn("without %s, the primary has no standby", node.name());
     }

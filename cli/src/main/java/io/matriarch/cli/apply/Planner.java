@@ -6,6 +6,7 @@ import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.Renewal;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
@@ -114,7 +115,16 @@ final class Planner {
         return !facts.skipped().isEmpty();
     }
 
+    private void checkStrictMode() {
+        if (Resilience.lacksStandby(facts)) {
+            plan.refuse(
+                    "in strict mode, all commits would wait, because the primary would have no standby that can be synchronous; add a member, or %s",
+                    StrictMode.TURN_OFF);
+        }
+    }
+
     private void firstStart() {
+        checkStrictMode();
         plan.addFor(Step.Install::new, nodes, Node::needsInstall);
         plan.addFor(Step.Start::new, nodes, node -> !node.runs() || node.hasOtherSettings());
         plan.awaitsRestore = facts.sections().stream().anyMatch(SectionPlanner::awaitsRestore);
@@ -152,6 +162,7 @@ final class Planner {
     }
 
     private void change(ClusterView view) {
+        checkStrictMode();
         boolean ownPause =
                 PauseFlow.isPausedByApply(view)
                         && nodes.stream().anyMatch(node -> node.host().has(Fact.PAUSED));
@@ -308,7 +319,7 @@ final class Planner {
                                                     && DynamicSettings.isDynamicOnly(
                                                             Node.PARAMETERS + it))) {
                 plan.warn(
-                        "a rolling restart restarts the primary in place if no replica can take over, or if a lower limit is pending; in strict mode, commits wait for a restarting standby");
+                        "a rolling restart restarts the primary in place if no replica can take over, or if a lower limit is pending; in strict mode, commits wait while the only standby restarts");
             }
         }
         pending.removeAll(parameters);

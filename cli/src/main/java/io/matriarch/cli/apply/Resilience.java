@@ -2,6 +2,8 @@ package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.StrictMode;
+import io.matriarch.engine.model.ClusterView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +49,9 @@ record Resilience(List<ConfigFile> nodes, int voters, boolean strict) {
             warnings.add(
                     "with two Raft voters, there is no failover, and the loss of either one stops all writes; add a witness");
         }
+        if (cluster.members().size() > 1 && !lacksStandby(facts)) {
+            StrictMode.advice(installed, wanted, facts.dynamic()).ifPresent(warnings::add);
+        }
         if (warnings.isEmpty() && after.toleratedHosts() < before.toleratedHosts()) {
             warnings.add(
                     "the number of hosts that can be lost without stopping all writes falls from %d to %d"
@@ -64,6 +69,26 @@ record Resilience(List<ConfigFile> nodes, int voters, boolean strict) {
             }
         }
         return warnings;
+    }
+
+    /**
+     * Whether strict mode would block all commits for good: with the present leader if it stays,
+     * and otherwise with any member that can become the leader.
+     */
+    static boolean lacksStandby(Facts facts) {
+        List<ConfigFile> members =
+                facts.files().cluster().members().stream().map(facts::wanted).toList();
+        Optional<String> leader = facts.cluster().view().flatMap(ClusterView::leader);
+        List<ConfigFile> primaries =
+                members.stream()
+                        .filter(node -> leader.equals(Optional.of(node.get("name"))))
+                        .findFirst()
+                        .map(List::of)
+                        .orElseGet(() -> members.stream().filter(Node::mayLead).toList());
+        List<ConfigFile> standbys = members.stream().filter(StrictMode::canConfirmCommits).toList();
+        return facts.isStrict()
+                && !facts.isStandbyCluster()
+                && primaries.stream().anyMatch(node -> standbys.stream().allMatch(node::equals));
     }
 
     private List<String> sites() {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.postgresql.util.PasswordUtil;
 
 /**
@@ -22,6 +23,14 @@ record RolePasswords(LeaderSql sql) {
     private static final Pattern SCRAM = Pattern.compile("SCRAM-SHA-256\\$(\\d+):([^$]+)\\$.*");
     private static final String SECRET =
             "SELECT (SELECT coalesce(rolpassword, 'none') FROM pg_catalog.pg_authid WHERE rolname = %s), 1";
+
+    /**
+     * A wrong password can be why no standby streams. In strict mode, its correction would then
+     * wait forever.
+     */
+    private static final String COMMIT_ALONE_WITHOUT_STANDBY =
+            "SELECT set_config('synchronous_commit', 'local', true) WHERE NOT EXISTS"
+                    + " (SELECT FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum'))";
 
     private Map<String, String> passwords() {
         ConfigFile wanted = sql.wanted();
@@ -61,7 +70,10 @@ record RolePasswords(LeaderSql sql) {
 
     /** Changes the roles in one transaction. */
     void set(List<String> roles) {
-        sql.runInTransaction(roles.stream().map(role -> statement(role, passwords().get(role))));
+        sql.runInTransaction(
+                Stream.concat(
+                        roles.stream().map(role -> statement(role, passwords().get(role))),
+                        Stream.of(COMMIT_ALONE_WITHOUT_STANDBY)));
     }
 
     static String statement(String role, String password) {

@@ -4,6 +4,7 @@ import io.matriarch.cli.apply.Apply;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Databases;
+import io.matriarch.cli.generate.SecretFiles;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
@@ -92,6 +93,9 @@ final class ApplyCommand extends CtlCommand {
                             warn(text);
                             warnings.add(text);
                         });
+        if (!dryRun) {
+            new SecretFiles(directory.path()).protect(cluster, console()::line, this::warn);
+        }
         return new Apply(
                         surroundings(),
                         directory,

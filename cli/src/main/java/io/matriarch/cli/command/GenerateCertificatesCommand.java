@@ -2,6 +2,7 @@ package io.matriarch.cli.command;
 
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.SecretFiles;
 import io.matriarch.cli.terminal.Verdict;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -27,6 +28,7 @@ final class GenerateCertificatesCommand extends CtlCommand {
     Verdict act() {
         ClusterDirectory directory = validity.open(path, surroundings().clock());
         ClusterSpec cluster = directory.read(false, this::warn);
+        new SecretFiles(directory.path()).protect(cluster, console()::line, this::warn);
         for (String file : directory.renew(cluster)) {
             warn(
                     "\"%s\" does not match cluster.yml, so its addresses may not match the certificates; \"matriarchctl generate files\" writes it again"

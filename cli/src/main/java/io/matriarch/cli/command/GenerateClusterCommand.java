@@ -5,12 +5,14 @@ import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Databases;
+import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.MisplacedKeys;
 import io.matriarch.cli.generate.NewClusterSettings;
 import io.matriarch.cli.generate.PostgresPaths;
 import io.matriarch.cli.generate.Section;
 import io.matriarch.cli.generate.SettingsFile;
 import io.matriarch.cli.generate.SshOptions;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -164,6 +166,7 @@ final class GenerateClusterCommand extends CtlCommand {
                 Created the files of cluster "%s" in "%s". Keep that directory safe: it has the passwords and the CA's key.
                   PostgreSQL programs:  %s
                   Data directory:       %s
+                  Replication:          %s
                   Certificates expire:  %s
                 """
                                 .formatted(
@@ -171,6 +174,7 @@ final class GenerateClusterCommand extends CtlCommand {
                                         path,
                                         postgresql.get("bin_dir"),
                                         postgresql.get("data_dir"),
+                                        StrictMode.describe(DynamicSettings.of(cluster)),
                                         directory.expiry()));
         console().line(InstallSteps.of(path, cluster.nodes()));
         console()

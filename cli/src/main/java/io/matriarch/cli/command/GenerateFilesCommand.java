@@ -2,6 +2,7 @@ package io.matriarch.cli.command;
 
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
+import io.matriarch.cli.generate.SecretFiles;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import picocli.CommandLine.Command;
@@ -34,6 +35,7 @@ final class GenerateFilesCommand extends CtlCommand {
             warn(
                     "these files do not change the dynamic configuration of a running cluster; use apply or edit-config for that");
         }
+        new SecretFiles(directory.path()).protect(files.cluster(), console()::line, this::warn);
         directory.update(files);
         files.changed()
                 .keySet()

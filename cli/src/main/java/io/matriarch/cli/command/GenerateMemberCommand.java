@@ -3,6 +3,9 @@ package io.matriarch.cli.command;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.cli.generate.SecretFiles;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.cli.terminal.Verdict;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -35,6 +38,7 @@ final class GenerateMemberCommand extends CtlCommand {
     Verdict act() {
         ClusterDirectory directory = validity.open(path, surroundings().clock());
         ClusterSpec before = directory.read(false, this::warn);
+        new SecretFiles(directory.path()).protect(before, console()::line, this::warn);
         ClusterNode node = ClusterNode.parse(member, witness, before.nodes().get(0).ports());
         for (String file : directory.add(before, node)) {
             console()
@@ -66,6 +70,11 @@ final class GenerateMemberCommand extends CtlCommand {
                                 "Warning: with two Raft voters, the loss of either one stops all writes; add a third.");
             }
         }
+        StrictMode.advice(
+                        StrictMode.members(before),
+                        StrictMode.members(cluster),
+                        DynamicSettings.of(cluster))
+                .ifPresent(this::warn);
         return Verdict.DONE;
     }
 }

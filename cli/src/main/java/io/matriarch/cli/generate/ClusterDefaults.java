@@ -2,6 +2,8 @@ package io.matriarch.cli.generate;
 
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.dynamic.ConfigText;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.PostgresFeature;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -32,6 +34,7 @@ final class ClusterDefaults {
                     "log_checkpoints", "on",
                     "log_lock_waits", "on",
                     "log_min_duration_statement", "1s",
+                    "log_parameter_max_length", 0,
                     "log_autovacuum_min_duration", "10s",
                     "log_temp_files", "10MB");
 
@@ -74,7 +77,8 @@ final class ClusterDefaults {
                         "sample", List.of(node), List.of(), Path.of("/etc"), "etcd3", Map.of());
         return path.matches("postgresql\\.(bin|data)_dir")
                 || Declarations.stores().contains(path.split("\\.")[0])
-                || ConfigText.flat(of(sample, true)).containsKey(path);
+                || Stream.of(true, false)
+                        .anyMatch(mode -> ConfigText.flat(of(sample, mode)).containsKey(path));
     }
 
     private static Map<String, Object> dynamic(ClusterSpec cluster, boolean synchronous) {
@@ -90,14 +94,38 @@ final class ClusterDefaults {
             settings.put("failsafe_mode", true);
         }
         settings.put("synchronous_mode", synchronous);
+        if (StrictMode.isSynchronous(DynamicConfig.patch(settings, DynamicSettings.of(cluster)))) {
+            settings.put(StrictMode.KEY, StrictMode.suits(StrictMode.members(cluster)));
+        } else {
+            settings.put("check_timeline", true);
+        }
         settings.put("crash_handover", true);
         if (synchronous && cluster.members().get(0).site().isPresent()) {
             settings.put("synchronous_cross_site", "prefer_remote");
         }
         settings.put(
                 "postgresql",
-                Map.of("use_pg_rewind", true, "pg_hba", pgHba(cluster), "parameters", PARAMETERS));
+                Map.of(
+                        "use_pg_rewind",
+                        true,
+                        "pg_hba",
+                        pgHba(cluster),
+                        "parameters",
+                        parameters(cluster)));
         return settings;
+    }
+
+    /** A server without {@code log_parameter_max_length} would log a slow query's parameters. */
+    private static Map<String, Object> parameters(ClusterSpec cluster) {
+        Map<String, Object> parameters = new HashMap<>(PARAMETERS);
+        if (NewClusterSettings.valueAt(cluster.settings(), "postgresql.bin_dir")
+                .flatMap(binDir -> PostgresPaths.version(binDir.toString()))
+                .filter(major -> !PostgresFeature.LOG_PARAMETER_MAX_LENGTH.isIn(major))
+                .isPresent()) {
+            parameters.remove("log_min_duration_statement");
+            parameters.remove("log_parameter_max_length");
+        }
+        return parameters;
     }
 
     /** No rule names a member's address, so the rules stay right when the members change. */

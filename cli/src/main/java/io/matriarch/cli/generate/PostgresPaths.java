@@ -4,6 +4,7 @@ import io.matriarch.engine.model.PostgresFeature;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds where the PostgreSQL packages of Debian and RHEL keep programs and data. */
@@ -23,6 +24,15 @@ public final class PostgresPaths {
                                         Path.of(DEBIAN + version, "bin"),
                                         Path.of(RHEL + version, "bin")))
                 .filter(directory -> Files.isExecutable(directory.resolve("postgres")))
+                .findFirst();
+    }
+
+    /** The major version, if the programs are where these packages install them. */
+    static Optional<Integer> version(String binDir) {
+        return Pattern.compile("^(?:%s|%s)(\\d{1,2})/".formatted(DEBIAN, RHEL))
+                .matcher(binDir)
+                .results()
+                .map(found -> Integer.valueOf(found.group(1)))
                 .findFirst();
     }
 

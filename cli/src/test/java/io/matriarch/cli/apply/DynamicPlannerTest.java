@@ -64,7 +64,7 @@ class DynamicPlannerTest {
             bootstrap: {dcs: {short_ttl: 12}}                      | short_ttl: 10 -> 12 | Change
             bootstrap: {dcs: {short_ttl: null}}                    | short_ttl: 10 -> (not set) | Change
             bootstrap: {dcs: {slots: {s: {type: physical}}}}       | slots.s: (not set) -> {type: physical} | Change
-            synchronous_mode_strict: true                          | synchronous_mode_strict: (not set) -> true | Change
+            check_timeline: true                                   | check_timeline: (not set) -> true | Change
             postgresql: {parameters: {max_connections: 200}}       | postgresql.parameters.max_connections: (not set) -> 200 | Change RestartPostgres
             bootstrap: {dcs: {postgresql: {parameters: {timezone: UTC}}}} | postgresql.parameters.timezone: (not set) -> UTC | Change
             bootstrap: {dcs: {postgresql: {parameters: {a.b: 1}}}} | postgresql.parameters.a.b: (not set) -> 1 | Change RestartPostgres
@@ -208,12 +208,38 @@ class DynamicPlannerTest {
     @Test
     void strictModeComesAfterANewStandbyAndEndsBeforeTheLastOneLeaves(@TempDir Path parent) {
         cluster = new ModelCluster(parent.resolve("one"), "a1 b2w c3w");
-        cluster.settings = yaml("synchronous_mode_strict: true");
+        cluster.settings = yaml("bootstrap: {dcs: {synchronous_mode_strict: true}}");
         assertThat(plan("a1 b2w c3w").obstacles).anyMatch(it -> it.contains("commits would wait"));
         assertThat(steps(cluster.apply("a1 b2w c3w d4"))).isEqualTo("Start AddVoter Change");
 
         cluster.settings = Map.of();
         assertThat(steps(cluster.apply("a1 b2w c3w"))).isEqualTo("Change RemoveVoter Retire");
+    }
+
+    @Test
+    void aClusterKeepsItsModeWhenItShrinksOrGrows() {
+        assertThat(cluster.apply("a1 b2 c3w").warnings)
+                .anyMatch(it -> it.contains("set synchronous_mode_strict: false"));
+        assertThat(cluster.dynamic).containsEntry("synchronous_mode_strict", true);
+
+        // As in a file of release 0.4.0.
+        cluster.settings = yaml("bootstrap: {dcs: {synchronous_mode_strict: null}}");
+        assertThat(cluster.apply("a1 b2 c3w").warnings).isEmpty();
+        assertThat(cluster.apply(SAME).warnings)
+                .anyMatch(it -> it.contains("set synchronous_mode_strict: true"));
+        assertThat(cluster.dynamic).doesNotContainKey("synchronous_mode_strict");
+        assertThat(output()).isEqualTo(MATCHES);
+    }
+
+    @Test
+    void aStrictClusterNeedsAStandbyThatCanBeSynchronous() {
+        cluster.settings = yaml("tags: {nosync: true}");
+        assertThat(plan(SAME).obstacles).anyMatch(it -> it.contains("all commits would wait"));
+
+        cluster.settings = Map.of();
+        cluster.hosts.values().forEach(Map::clear);
+        assertThat(plan(SAME).obstacles).as("at the first start").isEmpty();
+        assertThat(plan("a1").obstacles).anyMatch(it -> it.contains("all commits would wait"));
     }
 
     @Test

@@ -116,7 +116,6 @@ class PlannerTest {
     @Test
     void warnsAboutTwoVotersAndKeepsAStandbyInStrictMode() {
         assertThat(plan("a1 b2").warnings).anyMatch(it -> it.contains("add a witness"));
-        cluster.dynamic.put("synchronous_mode_strict", true);
         assertThat(plan("a1 b2w c3w").obstacles).anyMatch(it -> it.contains("commits would wait"));
     }
 
@@ -131,7 +130,7 @@ class PlannerTest {
             a1 b2 c3 d4 e5           | a1 b2 c3 d4              | falls from 2 to 1
             a1@e b2@f c3@g           | a1@e b2@f c3@g d4@e e5@f | ''
             a1@e b2@e c3@f           | a1@e b2@e c3@f d4@e      | ''
-            a1 b2 c3                 | a1 b2 c3w                | ''
+            a1 b2 c3 d4 e5           | a1 b2 c3 d4 e5w          | ''
             """)
     void warnsIfTheClusterWouldSurviveLess(
             String before, String after, String warning, @TempDir Path directory) {
@@ -264,6 +263,8 @@ class PlannerTest {
     /** Member b stays, so that each of these lists can be reached. */
     @RepeatedTest(20)
     void interruptedRunsReachAnyListOfMembersWithoutAnOutage(RepetitionInfo run) {
+        // A strict cluster refuses each list that leaves the primary without a standby.
+        cluster.dynamic.put("synchronous_mode_strict", false);
         Random random = new Random(run.getCurrentRepetition() * 7919L);
         List<String> nodes = new ArrayList<>(List.of("b2"));
         for (String choices : List.of("a1 a1w a4 e1", "c3 c3w c5 f3", "d6 d6w")) {
