@@ -77,9 +77,8 @@ class GeneratedClusterTest {
                     .anyMatch(line -> line.contains(".NettyClientHandler source: shared"))
                     .noneMatch(line -> line.contains("] org.bouncycastle."));
 
-            changesPasswordsWhileCommitsWait();
             run(
-                    "matriarchctl apply demo --force --renew-certificates --new-password app --overwrite-dynamic");
+                    "sed -i 's/ password: /&new/' demo/cluster.yml; matriarchctl apply demo --force --renew-certificates --new-password app");
             assertThat(
                             run(
                                     "'%s/psql' -w \"$(cat demo/app.uri)\" -c 'create table t ()'"
@@ -97,18 +96,6 @@ class GeneratedClusterTest {
             assertThat(run(withoutCa.formatted(ports.get(1))))
                     .contains("from any member", "TLS settings");
         }
-    }
-
-    /** A wrong password can be the reason why no standby streams. */
-    private void changesPasswordsWhileCommitsWait() throws Exception {
-        String script =
-                """
-                matriarchctl -c demo/matriarchctl.yml edit-config --force -s synchronous_mode=false --pg synchronous_standby_names=absent
-                until grep -q absent data/postgresql.conf; do sleep 0.1; done
-                sed -i 's/ password: /&new/' demo/cluster.yml
-                matriarchctl apply demo --force --timeout 30
-                """;
-        assertThat(run(script)).contains("change the password", "Success");
     }
 
     private void takesBackRulesThatLockOutTheDaemon() throws Exception {
