@@ -153,6 +153,23 @@ public final class SlotMaintenance {
         }
     }
 
+    /** Short statements of another duty. */
+    public interface Statements {
+        void run(Connection sql) throws SQLException;
+    }
+
+    /** Lends the connection, so that the other duty takes no connection slot from the clients. */
+    public void withConnection(Statements statements) throws SQLException {
+        try {
+            Connection sql = connect();
+            statements.run(sql);
+            release(sql);
+        } catch (SQLException e) {
+            close();
+            throw e;
+        }
+    }
+
     private Connection connect() throws SQLException {
         Optional<ServerProcess> running = tracker.postmaster();
         if (!running.equals(server)) {
