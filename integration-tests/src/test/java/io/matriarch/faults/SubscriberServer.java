@@ -46,6 +46,7 @@ public final class SubscriberServer {
                         "port", Integer.toString(port),
                         "listen_addresses", "127.0.0.1",
                         "unix_socket_directories", "",
+                        "wal_level", "logical",
                         "wal_retrieve_retry_interval", "500ms",
                         "wal_receiver_timeout", "5s")
                 .forEach((name, value) -> server.add("--" + name + "=" + value));

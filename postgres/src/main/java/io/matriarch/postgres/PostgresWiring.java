@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.postgres.replication.SynchronousSubscriptions;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
@@ -358,7 +359,8 @@ final class PostgresWiring {
         ArchiveRetention archiveSlot =
                 new ArchiveRetention(lifecycle, dcs, observations, slots, outbox);
         Duty retention = duties.archive(archiveSlot);
-        Applier applier = new Applier(duties.list(retention), lanes.applying(), actionRuns);
+        Duty subscriptions = duties.subscriptions(overrides);
+        Applier applier = new Applier(duties.list(retention, subscriptions), lanes.applying(), actionRuns);
 
         // The ports, and the procedures
         WalInstaller installer =
@@ -547,6 +549,11 @@ final class PostgresWiring {
                 .repeat(
                         lanes.timer(),
                         ArchiveRetention.INTERVAL,
+                        () -> installation.get().effective().settings());
+        new Applier(List.of(subscriptions), lanes.applying(), actionRuns)
+                .repeat(
+                        lanes.timer(),
+                        SynchronousSubscriptions.INTERVAL,
                         () -> installation.get().effective().settings());
         new Watcher(installation, tracker, exits, wakeLoop, lanes.timer()).start();
         lanes.fence().execute(fencing::rehearse);

@@ -1,5 +1,8 @@
 package io.matriarch.postgres;
 
+import io.matriarch.postgres.replication.SynchronousSubscriptions;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.WalPosition;
@@ -37,7 +40,7 @@ record RoutineDuties(
         SlotMaintenance slots) {
 
     /** In the order in which they run. The members get their slots before the archive does. */
-    List<Duty> list(Duty archive) {
+    List<Duty> list(Duty archive, Duty subscriptions) {
         return List.of(
                 new Duty(
                         "the check of the server's owner",
@@ -91,6 +94,7 @@ record RoutineDuties(
                         "check or repair a stalled standby",
                         cycle -> isRunning() && status().isPresent(),
                         this::repairStandby),
+                subscriptions,
                 new Duty(
                         "replication slot maintenance",
                         "maintain replication slots",
@@ -106,6 +110,19 @@ record RoutineDuties(
     Duty archive(ArchiveRetention retention) {
         return whileRunning(
                 "the retention of unarchived WAL", "keep the WAL that is not archived", retention);
+    }
+
+    /** A major upgrade holds all writes, also this one. */
+    Duty subscriptions(ParameterOverrides overrides) {
+        return new Duty(
+                "the check of subscriptions",
+                "make subscriptions wait for the synchronous standbys",
+                cycle ->
+                        cycle.settings().synchronousMode() != SynchronousMode.OFF
+                                && isRunning()
+                                && status().filter(it -> !it.inRecovery()).isPresent()
+                                && !overrides.writesHeld(),
+                cycle -> slots.withConnection(SynchronousSubscriptions::enforce));
     }
 
     private Duty whileRunning(String name, String task, Duty.Work work) {
