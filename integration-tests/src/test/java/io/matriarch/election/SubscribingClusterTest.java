@@ -3,26 +3,28 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.faults.SubscriberServer;
+import io.matriarch.lab.Signals;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A synchronous cluster subscribes to another server, and fails over. */
 @Tag("real")
 @Tag("long")
 class SubscribingClusterTest {
     private static final int ROWS = 100;
-    private static final String LAST_ROW = "insert into %s values (0)";
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
     /** The subscription that declines the protection shows that this failover can lose rows. */
-    @Test
-    void aFailoverTakesBackNothingThatTheClusterHasConfirmed() throws Exception {
+    @ParameterizedTest(name = "fenced: {0}")
+    @ValueSource(booleans = {true, false})
+    void aFailoverTakesBackNothingThatTheClusterHasConfirmed(boolean fenced) throws Exception {
         Node primary = cluster.start(Plans.strict(Plans.synchronous()).timed(15, 2, 6));
         cluster.awaitSynchronous(primary, cluster.others(primary));
         try (Connection publisher = new SubscriberServer(cluster.lab()).connect();
@@ -41,12 +43,30 @@ class SubscribingClusterTest {
                 sql.execute("insert into declined values (" + id + ")");
             }
             awaitConfirmation(publisher, "declined");
-            primary.kill();
-            Node next = cluster.awaitPrimary(cluster.others(primary));
+            Node next = fenced ? fence(primary) : loseHost(primary);
 
             assertThat(missingRows(next, sql, "plain")).as("missing rows").isZero();
             assertThat(missingRows(next, sql, "declined")).isEqualTo(ROWS);
         }
+    }
+
+    /** The guardian stops PostgreSQL, as the daemon would after a loss of the other members. */
+    private Node fence(Node primary) throws Exception {
+        Signals.freeze(primary.daemon().pid());
+        try {
+            return cluster.awaitPrimary(cluster.others(primary));
+        } finally {
+            primary.killDaemon();
+        }
+    }
+
+    /** All processes of a host end at once. A worker that outlives its postmaster stops waiting. */
+    private Node loseHost(Node primary) throws Exception {
+        for (String worker : primary.column("select pid from pg_stat_subscription")) {
+            Signals.freeze(Long.parseLong(worker));
+        }
+        primary.kill();
+        return cluster.awaitPrimary(cluster.others(primary));
     }
 
     private static void subscribe(Node primary, Statement publisher, String name, String options)
@@ -76,7 +96,7 @@ class SubscribingClusterTest {
     }
 
     private int missingRows(Node primary, Statement publisher, String table) throws SQLException {
-        publisher.execute(LAST_ROW.formatted(table));
+        publisher.execute("insert into " + table + " values (0)");
         cluster.await(
                 "the last row of " + table,
                 () -> primary.column("select id from " + table).contains("0"));

@@ -1,6 +1,5 @@
 package io.matriarch.postgres;
 
-import io.matriarch.postgres.replication.SynchronousSubscriptions;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
@@ -51,6 +50,7 @@ import io.matriarch.postgres.replication.ReplayBlockers;
 import io.matriarch.postgres.replication.RestoreCommandWatch;
 import io.matriarch.postgres.replication.SiteCatchUp;
 import io.matriarch.postgres.replication.StandbyRepair;
+import io.matriarch.postgres.replication.SynchronousSubscriptions;
 import io.matriarch.postgres.replication.UnreachedTimelines;
 import io.matriarch.postgres.replication.WalFetcher;
 import io.matriarch.postgres.replication.WalInstaller;
@@ -360,7 +360,8 @@ final class PostgresWiring {
                 new ArchiveRetention(lifecycle, dcs, observations, slots, outbox);
         Duty retention = duties.archive(archiveSlot);
         Duty subscriptions = duties.subscriptions(overrides);
-        Applier applier = new Applier(duties.list(retention, subscriptions), lanes.applying(), actionRuns);
+        Applier applier =
+                new Applier(duties.list(retention, subscriptions), lanes.applying(), actionRuns);
 
         // The ports, and the procedures
         WalInstaller installer =

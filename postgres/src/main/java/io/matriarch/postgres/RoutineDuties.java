@@ -1,10 +1,8 @@
 package io.matriarch.postgres;
 
-import io.matriarch.postgres.replication.SynchronousSubscriptions;
-import io.matriarch.postgres.server.ParameterOverrides;
-import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
@@ -16,9 +14,11 @@ import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.replication.Reconnector;
 import io.matriarch.postgres.replication.StandbyRepair;
+import io.matriarch.postgres.replication.SynchronousSubscriptions;
 import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.OwnDatabase;
+import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.slots.SlotMaintenance;
 import java.sql.SQLException;

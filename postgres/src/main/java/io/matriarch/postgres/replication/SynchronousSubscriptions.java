@@ -1,12 +1,12 @@
 package io.matriarch.postgres.replication;
 
-import java.sql.ResultSet;
-import java.util.ArrayList;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
