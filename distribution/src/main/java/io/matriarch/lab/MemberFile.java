@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The configuration files of tests and benchmarks, which Patroni can read too. */
+/**
+ * The configuration files of tests and benchmarks, which Patroni can read too. They trust local
+ * logins, so that both products have the same rules. A later {@code auth} option overrides that.
+ */
 public final class MemberFile {
     public static final String SCOPE = "demo";
     public static final String NAMESPACE = "/matriarch-demo/";
@@ -46,6 +49,7 @@ public final class MemberFile {
                        shared_buffers: 32MB
                        wal_keep_size: 128MB
                  initdb:
+                   - auth: trust
                    - encoding: UTF8
                    - data-checksums
                  pg_hba:

@@ -80,7 +80,7 @@ class CredentialsTest {
         cluster.await("the corrected password", () -> standby.status("/replica") == 200);
     }
 
-    /** By default, initdb trusts local connections, and then no password is ever checked. */
+    /** The lab trusts local connections, and then no password is ever checked. */
     private static LabPlan withPasswords() {
         return Plans.replace(
                 Plans.asynchronous().withMembers(2), "- data-checksums", "- auth: md5");

@@ -32,7 +32,7 @@ class MaintenanceRunbooksTest {
 
     @Test
     void rotatePasswords() throws Exception {
-        // By default, initdb trusts local connections.
+        // By default, the lab trusts local connections.
         LabPlan plan = Plans.replace(PLAN, "- data-checksums", "- data-checksums\n    - auth: md5");
         String login = "  authentication: {username: admin, password: old}\n";
         Node primary = cluster.start(Plans.replace(plan, "restapi:\n", "restapi:\n" + login));

@@ -145,7 +145,7 @@ record ClusterHistory(RestoreLab lab) {
         requirePasswords("postgres,+replicas");
     }
 
-    /** Replaces the rules of initdb, which trust all local connections. */
+    /** Replaces the rules of the lab, which trust all local connections. */
     void requirePasswords(String replicationRoles) throws Exception {
         String replication = "host replication " + replicationRoles + " 127.0.0.1/32 scram-sha-256";
         List<String> rules =
