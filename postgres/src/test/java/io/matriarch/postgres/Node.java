@@ -87,6 +87,10 @@ public final class Node implements AutoCloseable {
     public final Map<String, String> callbacks = new HashMap<>();
     public final List<String> events = Collections.synchronizedList(new ArrayList<>());
     public final List<ActionProgress> progress = Collections.synchronizedList(new ArrayList<>());
+    public Credentials superuser =
+            new Credentials(Map.of("username", "postgres", "password", "it's \\secret"));
+    public Credentials replication =
+            new Credentials(Map.of("username", "replicator", "password", "rep:$matriarch$"));
     public boolean useSlots = true;
     public boolean useUnixSocket;
     public boolean useUnixSocketRepl;
@@ -276,8 +280,8 @@ public final class Node implements AutoCloseable {
                 binNames,
                 database,
                 home.resolve("pgpass").toString(),
-                new Credentials(Map.of("username", "postgres", "password", "it's \\secret")),
-                new Credentials(Map.of("username", "replicator", "password", "rep:$matriarch$")),
+                superuser,
+                replication,
                 new Credentials(Map.of("username", "rewinder", "password", "rewind")),
                 Map.copyOf(parameters),
                 Map.of(),

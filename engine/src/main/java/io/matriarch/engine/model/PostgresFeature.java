@@ -42,6 +42,8 @@ public enum PostgresFeature {
     CONNINFO_SSLCRLDIR(14),
     /** The parameter {@code idle_session_timeout}. */
     IDLE_SESSION_TIMEOUT(14),
+    /** The default of {@code password_encryption} is {@code scram-sha-256}. */
+    SCRAM_BY_DEFAULT(14),
     /** The parameter {@code archive_library}. */
     ARCHIVE_LIBRARY(15),
     /**

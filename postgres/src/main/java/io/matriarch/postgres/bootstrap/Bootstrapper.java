@@ -8,6 +8,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.clone.CopyTarget;
 import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.InitialAuthRules;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
@@ -142,6 +143,12 @@ public final class Bootstrapper {
         if (root.isPresent()) {
             return root;
         }
+        Optional<String> placeholder =
+                PlaceholderPasswords.refusal(
+                        installation.get().effective().local(), installation.get().configured());
+        if (placeholder.isPresent()) {
+            return placeholder;
+        }
         if (!memberFiles.unfinished().vacant()) {
             return Optional.of(
                     "cannot bootstrap a cluster: data directory "
@@ -183,6 +190,7 @@ public final class Bootstrapper {
             List<String> options = external.withWalDirectory(config.initdb());
             external.makeEmpty(options, List.of());
             check(initdb(options, cancellation), MemberState.INITDB_FAILED, cancellation);
+            InitialAuthRules.write(installation.get(), config);
             files.existing().appendHba(config.pgHba());
         }
     }
@@ -207,6 +215,7 @@ public final class Bootstrapper {
         PostgresConfig postgres = installation.get().config();
         List<String> words = new ArrayList<>();
         words.add(installation.get().tool("initdb"));
+        words.addAll(InitialAuthRules.initdbOptions(postgres));
         words.addAll(options);
         postgres.superuser().username().ifPresent(name -> words.add("--username=" + name));
         Optional<String> password = postgres.superuser().password().filter(p -> !p.isEmpty());

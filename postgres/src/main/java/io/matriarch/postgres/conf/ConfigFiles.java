@@ -257,7 +257,11 @@ public final class ConfigFiles {
 
     private boolean writeIdent(Role role) throws IOException {
         List<String> names = config().pgIdent(role);
-        boolean changed = !names.isEmpty() && authRules.write(AuthFile.IDENT, names);
+        boolean changed =
+                !names.isEmpty()
+                        && authRules.write(
+                                AuthFile.IDENT,
+                                InitialAuthRules.withOwnerMap(names, paths().ident()));
         if (!Files.exists(paths().ident())) {
             installation.get().files().write(paths().ident(), "");
         }

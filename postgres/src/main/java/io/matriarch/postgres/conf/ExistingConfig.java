@@ -141,7 +141,7 @@ public record ExistingConfig(Installation installation) {
         if (installation.configured().pgHba(Role.PRIMARY).isEmpty() && !lines.isEmpty()) {
             String before = ServerFiles.read(paths().hba()).orElse("");
             String more = "\n" + String.join("\n", lines) + "\n";
-            if (!before.endsWith(more)) {
+            if (!before.contains(more)) {
                 installation.files().write(paths().hba(), before + more);
             }
         }
