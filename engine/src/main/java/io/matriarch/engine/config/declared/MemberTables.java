@@ -95,7 +95,7 @@ final class MemberTables {
             dcs | section | | bootstrap | Initial dynamic configuration. After the bootstrap, change it with `matriarchctl edit-config`.
             method | text | initdb | bootstrap | Name of a [custom bootstrap method](custom-bootstrap.md): a section under `bootstrap` whose `command` creates the data directory.
             initdb | options | | bootstrap | Options for `initdb`, such as `data-checksums`.
-            pg_hba | lines | | bootstrap | Lines to append to `pg_hba.conf`.
+            pg_hba | lines | | bootstrap | Lines to add to [the first `pg_hba.conf`](security.md#the-rules-of-a-new-cluster).
             post_bootstrap | text | | bootstrap false_is_unset | Command to run after the first server has started.
             post_init | text | | bootstrap false_is_unset | Old name of `post_bootstrap`.
             users | any | | bootstrap | Not supported. Create roles in `post_bootstrap`.
