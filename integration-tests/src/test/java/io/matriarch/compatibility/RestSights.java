@@ -22,7 +22,6 @@ final class RestSights {
                     "/standby-leader",
                     "/replica",
                     "/replica?lag=1MB",
-                    "/replica?lag=10mb",
                     "/replica?replication_state=streaming",
                     "/replica?tag_zone=a",
                     "/read-only",

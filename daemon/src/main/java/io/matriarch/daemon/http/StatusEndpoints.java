@@ -10,6 +10,7 @@ import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.VirtualIpState;
 import io.matriarch.engine.rest.HealthChecks;
+import io.matriarch.engine.rest.HealthParameters;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,10 @@ final class StatusEndpoints {
 
     /** A load balancer's question; the body is for people. */
     CompletionStage<Response> health(Request request) {
+        Optional<String> error = HealthParameters.error(request.target());
+        if (error.isPresent()) {
+            return now(invalidCheck(request, error.get()));
+        }
         if (!HealthChecks.asksPostgres(request.target())) {
             return now(health(request, control.report()));
         }
@@ -68,6 +73,10 @@ final class StatusEndpoints {
         return request.method().equals("GET")
                 ? Response.written(code, document(report))
                 : Response.bare(code);
+    }
+
+    private static Response invalidCheck(Request request, String error) {
+        return request.method().equals("GET") ? Response.text(400, error) : Response.bare(400);
     }
 
     /** Peers compare positions in a race: what they get was looked up after they asked. */
@@ -91,6 +100,10 @@ final class StatusEndpoints {
     }
 
     CompletionStage<Response> readiness(Request request) {
+        Optional<String> error = HealthParameters.readinessError(request.target());
+        if (error.isPresent()) {
+            return now(invalidCheck(request, error.get()));
+        }
         MemberReport known = control.report();
         return known.holdsLease()
                 ? now(Response.bare(HealthChecks.readiness(request.target(), known)))

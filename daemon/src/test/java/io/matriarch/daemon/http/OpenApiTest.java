@@ -321,7 +321,11 @@ class OpenApiTest {
         expect(503, "GET /replica?lag=" + (SampleStates.REPLAY_LAG - 1), null);
         expect(200, "GET /replica?lag=16MB", null);
         expect(503, "GET /replica?lag=1MB", null);
-        expect(200, "GET /replica?lag=1mb", null);
+        expect(400, "GET /replica?lag=1mb", null);
+        expect(400, "OPTIONS /replica?lag=10s", null);
+        expect(400, "HEAD /read-only?replication_state=", null);
+        expect(400, "GET /health?tag_zone=", null);
+        expect(400, "GET /readiness?mode=flush", null);
         expect(200, "GET /replica?replication_state=streaming&tag_zone=a", null);
         expect(503, "GET /replica?tag_zone=b", null);
         expect(503, "GET /readiness", null);

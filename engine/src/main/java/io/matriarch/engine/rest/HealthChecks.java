@@ -1,7 +1,6 @@
 package io.matriarch.engine.rest;
 
 import io.matriarch.engine.api.ReportedState;
-import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
@@ -15,12 +14,11 @@ import java.util.Optional;
 /**
  * Which status code a load balancer or an orchestrator gets: a pure function of the request and of
  * the member's report. Paths are matched by substring, in a fixed order; only the family of
- * synchronous checks needs the exact path.
+ * synchronous checks needs the exact path. {@link HealthParameters} validates the query first.
  */
 public final class HealthChecks {
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
-    private static final String TAG = "tag_";
 
     private final RequestTarget target;
     private final MemberReport report;
@@ -109,7 +107,7 @@ public final class HealthChecks {
                 target.parameter("mode").filter("write"::equals).isPresent()
                         ? status.get().received()
                         : status.get().replayed();
-        long limit = lag(target).orElse(report.settings().maximumLagOnFailover());
+        long limit = HealthParameters.lag(target).orElse(report.settings().maximumLagOnFailover());
         return reported.upstreamPosition().minus(position) > limit ? UNAVAILABLE : OK;
     }
 
@@ -181,9 +179,8 @@ public final class HealthChecks {
                 && report.local().flatMap(LocalState::upstream).isEmpty();
     }
 
-    /** A limit that cannot be read is no limit. */
     private boolean lagging() {
-        Optional<Long> limit = lag(target);
+        Optional<Long> limit = HealthParameters.lag(target);
         Lsn upstream = reported.upstreamPosition();
         if (limit.isEmpty() || upstream.isZero()) {
             return false;
@@ -194,9 +191,11 @@ public final class HealthChecks {
 
     private boolean tagsMatch() {
         for (Map.Entry<String, String> parameter : target.query().entrySet()) {
-            if (parameter.getKey().startsWith(TAG)) {
+            if (parameter.getKey().startsWith(HealthParameters.TAG)) {
                 Object value =
-                        report.tags().values().get(parameter.getKey().substring(TAG.length()));
+                        report.tags()
+                                .values()
+                                .get(parameter.getKey().substring(HealthParameters.TAG.length()));
                 if (value == null || !parameter.getValue().equals(tagText(value))) {
                     return false;
                 }
@@ -209,10 +208,6 @@ public final class HealthChecks {
         return value instanceof String text
                 ? text
                 : value.toString().toLowerCase(java.util.Locale.ROOT);
-    }
-
-    private static Optional<Long> lag(RequestTarget target) {
-        return target.parameter("lag").flatMap(text -> GucNumber.integer(text, "B"));
     }
 
     private static int code(boolean good) {

@@ -83,8 +83,6 @@ class HealthChecksTest {
         "/replica?lag=100, 200",
         "/replica?lag=99, 503",
         "/replica?lag=1kB, 200",
-        "/replica?lag=10mb, 200",
-        "/replica?lag=, 200",
         "/replica?lag=0x10, 503",
         "/read-only?lag=99, 503",
         "/async?lag=99, 503",
@@ -199,7 +197,6 @@ class HealthChecksTest {
         "/readiness, 1000, 0, 200",
         "/readiness, 1048577, 0, 503",
         "/readiness?lag=999, 1000, 0, 503",
-        "/readiness?lag=x, 1000, 0, 200",
         "/readiness?lag=999&mode=write, 1000, 0, 200",
         "/readiness?lag=999&mode=apply, 1000, 0, 503"
     })
@@ -210,6 +207,41 @@ class HealthChecksTest {
         situation.received = 2_000_000 - receiveBehind;
         assertThat(HealthChecks.readiness(RequestTarget.parse(target), situation.report()))
                 .isEqualTo(code);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "/replica?lag=10s, lag",
+        "/replica?lag=10mb, lag",
+        "/replica?lag=-1, lag",
+        "/replica?lag=, lag",
+        "/replica?lag, lag",
+        "/replica?lag=1MB;replication_state=streaming, lag",
+        "/read-only-sync?lag=1e30, lag",
+        "/async?replication_state=, replication_state",
+        "/read-only?replication_state=Streaming, replication_state",
+        "/replica?tag_zone=, tag_NAME=VALUE",
+        "/health?tag_zone, tag_NAME=VALUE",
+        "/readiness?lag=10s, lag",
+        "/readiness?mode=flush, mode",
+        "/readiness?mode=, mode",
+        "/readiness?lag=0&mode=write,",
+        "/replica?lag=16+MB&replication_state=in+archive+recovery&tag_zone=a&nonce,",
+        "/primary?lag=10s&tag_zone=,",
+        "/standby-leader?lag=10s,",
+        "/health?lag=10s,"
+    })
+    void anUnusableConditionIsAnErrorWhereTheCheckReadsIt(String text, String named) {
+        RequestTarget target = RequestTarget.parse(text);
+        Optional<String> error =
+                target.segment().equals("readiness")
+                        ? HealthParameters.readinessError(target)
+                        : HealthParameters.error(target);
+        if (named == null) {
+            assertThat(error).isEmpty();
+        } else {
+            assertThat(error).get().asString().contains(named);
+        }
     }
 
     @Test
