@@ -128,15 +128,15 @@ paths:
     get:
       operationId: getReplica
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headReplica
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsReplica
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /read-only:
     summary: The member passes /primary, /standby-leader or /replica.
     parameters:
@@ -146,15 +146,15 @@ paths:
     get:
       operationId: getReadOnly
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headReadOnly
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsReadOnly
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /synchronous:
     summary: The member passes /replica and is a synchronous standby.
     parameters:
@@ -164,15 +164,15 @@ paths:
     get:
       operationId: getSynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headSynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsSynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /sync:
     summary: Same as /synchronous.
     parameters:
@@ -182,15 +182,15 @@ paths:
     get:
       operationId: getSync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headSync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsSync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /quorum:
     summary: The member passes /replica and is a quorum standby.
     parameters:
@@ -200,15 +200,15 @@ paths:
     get:
       operationId: getQuorum
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headQuorum
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsQuorum
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /asynchronous:
     summary: The member passes /replica and is neither a synchronous nor a quorum standby.
     parameters:
@@ -218,15 +218,15 @@ paths:
     get:
       operationId: getAsynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headAsynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsAsynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /async:
     summary: Same as /asynchronous.
     parameters:
@@ -236,15 +236,15 @@ paths:
     get:
       operationId: getAsync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headAsync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsAsync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /read-only-sync:
     summary: The member passes /primary, /standby-leader or /synchronous.
     parameters:
@@ -254,15 +254,15 @@ paths:
     get:
       operationId: getReadOnlySync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headReadOnlySync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsReadOnlySync
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /read-only-synchronous:
     summary: Same as /read-only-sync.
     parameters:
@@ -272,15 +272,15 @@ paths:
     get:
       operationId: getReadOnlySynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headReadOnlySynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsReadOnlySynchronous
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /read-only-quorum:
     summary: The member passes /primary, /standby-leader or /quorum.
     parameters:
@@ -290,15 +290,15 @@ paths:
     get:
       operationId: getReadOnlyQuorum
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headReadOnlyQuorum
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsReadOnlyQuorum
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /health:
     summary: PostgreSQL is running.
     parameters:
@@ -306,15 +306,15 @@ paths:
     get:
       operationId: getHealth
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
     head:
       operationId: headHealth
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsHealth
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /liveness:
     summary: The HA loop is running.
     description: With ?process, the response header matriarch-process identifies the daemon's process. A starting daemon sends ?process=ID&member=SCOPE/NAME, and a daemon with that name then reports the problem duplicate_member.
@@ -338,15 +338,15 @@ paths:
     get:
       operationId: getReadiness
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheckWithReason'}, '503': {$ref: '#/components/responses/Failed'}}
     head:
       operationId: headReadiness
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
     options:
       operationId: optionsReadiness
       tags: [health]
-      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '400': {$ref: '#/components/responses/InvalidCheck'}, '503': {$ref: '#/components/responses/Failed'}}
   /patroni:
     get:
       operationId: getStatus
@@ -1023,7 +1023,7 @@ components:
     lag:
       name: lag
       in: query
-      description: A replica fails the check if its replay lag exceeds this size. Units are B (default), kB, MB, GB and TB, and are case-sensitive. An invalid value is ignored.
+      description: A replica fails the check if its replay lag exceeds this size. Units are B (default), kB, MB, GB and TB, and are case-sensitive.
       schema: {type: string, examples: [16MB]}
     replicationState:
       name: replication_state
@@ -1079,6 +1079,11 @@ components:
     FailedWithStatus:
       description: The check failed.
       content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
+    InvalidCheck:
+      description: A parameter has an invalid value, or none.
+    InvalidCheckWithReason:
+      description: A parameter has an invalid value, or none.
+      content: {text/html: {schema: {type: string}}}
     BadRequest:
       description: The body is not a JSON object, or a field is invalid.
       content: {text/html: {schema: {type: string}}}
