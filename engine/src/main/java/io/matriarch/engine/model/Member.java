@@ -154,4 +154,9 @@ public record Member(
     public boolean isPrimary() {
         return role.equals(Optional.of(Role.PRIMARY));
     }
+
+    /** Matriarch publishes its ID or the defects of its host, and Patroni publishes neither. */
+    public boolean runsPatroni() {
+        return id.isEmpty() && defects.isEmpty() && !isBlank();
+    }
 }

@@ -26,7 +26,8 @@ import java.util.Optional;
  * @param primaryHealth what to do about a PostgreSQL that hangs
  * @param maxTimelinesHistory zero = keep all
  * @param memberSlotsTtl how long the slot of an absent member is kept
- * @param managesFailoverSlots {@code manage_synchronized_standby_slots}; off in a standby cluster
+ * @param managesStandbySlots {@code manage_synchronized_standby_slots}; empty if it is not set, and
+ *     off in a standby cluster
  * @param document the whole dynamic document, for what the engine does not interpret
  */
 public record Settings(
@@ -45,7 +46,7 @@ public record Settings(
         PrimaryHealth primaryHealth,
         int maxTimelinesHistory,
         Duration memberSlotsTtl,
-        boolean managesFailoverSlots,
+        Optional<Boolean> managesStandbySlots,
         Map<String, Object> document) {
     /** Whether commits wait for standbys. */
     public enum SynchronousMode {
@@ -83,6 +84,28 @@ public record Settings(
         return synchronous.mode();
     }
 
+    /** Whether the daemons make PostgreSQL synchronize failover slots to the standbys. */
+    public boolean managesFailoverSlots() {
+        return managesStandbySlots.orElse(false);
+    }
+
+    /**
+     * Whether logical consumers must wait for the synchronous standbys. By default they do, unless
+     * the user has a list of their own.
+     */
+    public boolean holdsConsumersBack() {
+        boolean ownList = parameter("synchronized_standby_slots").isPresent();
+        return synchronousMode() != SynchronousMode.OFF && managesStandbySlots.orElse(!ownList);
+    }
+
+    /** A parameter of PostgreSQL, as the dynamic configuration gives it. */
+    public Optional<Object> parameter(String name) {
+        return document.get("postgresql") instanceof Map<?, ?> postgresql
+                        && postgresql.get("parameters") instanceof Map<?, ?> parameters
+                ? Optional.ofNullable(parameters.get(name))
+                : Optional.empty();
+    }
+
     /** The cluster that this one follows; one that follows another takes no writes. */
     public Optional<OtherSite> otherSite() {
         return OtherSite.of(document);
@@ -116,7 +139,7 @@ public record Settings(
                 primaryHealth,
                 maxTimelinesHistory,
                 memberSlotsTtl,
-                managesFailoverSlots,
+                managesStandbySlots,
                 document);
     }
 
@@ -138,7 +161,7 @@ public record Settings(
                 new PrimaryHealth(PrimaryHealth.Mode.FAILOVER, Duration.ofSeconds(30)),
                 0,
                 Duration.ofSeconds(1800),
-                false,
+                Optional.empty(),
                 Map.of());
     }
 

@@ -101,6 +101,14 @@ public final class Sql {
         return sessionOrWalSender(keys, properties);
     }
 
+    /** Like {@link #unhurried}, for replication commands. It also runs SQL. */
+    public static Connection walSender(Map<String, String> keys) throws SQLException {
+        Properties properties = properties(keys, WAL_SENDER_SESSION);
+        setOptions(properties, keys, SessionSettings.LOCAL_COMMIT, List.of());
+        PGProperty.REPLICATION.set(properties, "database");
+        return session(keys, properties);
+    }
+
     private static void setOptions(
             Properties properties, Map<String, String> keys, String first, List<String> more) {
         List<String> settings = Stream.concat(Stream.of(first), more.stream()).toList();

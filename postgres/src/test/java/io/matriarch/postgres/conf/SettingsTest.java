@@ -16,6 +16,7 @@ import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
@@ -156,11 +157,10 @@ class SettingsTest {
     void slotsOfMembersComeAndGoAndAdvance() throws Exception {
         try (Node a = new Node(base, "a")) {
             a.bootstrap();
-            a.sql("SELECT pg_create_physical_replication_slot('gone', true)");
             a.sql("SELECT pg_create_physical_replication_slot('foreign_one', true)");
-            Settings settings =
-                    settings(Map.of("ignore_slots", List.of(Map.of("name", "foreign_one"))));
-            a.apply(settings, Optional.of(view(a, Map.of())));
+            new Cluster(a).with("gone").apply(a, Map.of());
+            eventually().until(() -> slots(a).containsKey("gone"));
+            a.apply(settings(Map.of()), Optional.of(view(a, Map.of())));
             eventually()
                     .until(
                             () ->
@@ -380,7 +380,7 @@ class SettingsTest {
                 d.primaryHealth(),
                 d.maxTimelinesHistory(),
                 d.memberSlotsTtl(),
-                false,
+                d.managesStandbySlots(),
                 document);
     }
 

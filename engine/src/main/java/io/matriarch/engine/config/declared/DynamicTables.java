@@ -34,7 +34,7 @@ final class DynamicTables {
             removed_members | list | | immediate | Members that were [removed for good](maintenance.md#remove-a-member), and are not reported as down. `matriarchctl explain` shows the value to set.
             max_timelines_history | integer 0.. | 0 | immediate lenient | Number of entries kept in the `/history` key. 0 keeps all.
             member_slots_ttl | time | 30min | immediate lenient | How long the replication slot of an absent member is kept.
-            manage_synchronized_standby_slots | boolean | off | immediate lenient | Keep [logical consumers](logical-consumers.md) consistent across failovers. Needs PostgreSQL 17, `synchronous_mode` and `use_slots`.
+            manage_synchronized_standby_slots | boolean | | immediate lenient | Unless it is `off`, [logical consumers](logical-consumers.md) wait for the synchronous standbys. With `on`, PostgreSQL also synchronizes their slots. Needs PostgreSQL 17 and `use_slots`.
             slots | mapping | | immediate | Permanent [replication slots](slots.md), by name.
             permanent_slots | mapping | | immediate | Old name of `slots`.
             permanent_replication_slots | mapping | | immediate | Old name of `slots`.

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads the dynamic configuration into {@link Settings}, and applies patches to it. Pure. */
 public final class DynamicConfig {
@@ -71,7 +72,9 @@ public final class DynamicConfig {
                         primaryHealth(top.section("primary_health"), configured.ttl().toSeconds()),
                         (int) Math.min(Integer.MAX_VALUE, top.integer("max_timelines_history")),
                         Duration.ofSeconds(top.integer("member_slots_ttl")),
-                        top.flag("manage_synchronized_standby_slots") && !standby,
+                        standby
+                                ? Optional.of(false)
+                                : top.optionalFlag("manage_synchronized_standby_slots"),
                         Collections.unmodifiableMap(new LinkedHashMap<>(document)));
         ConfigChange.unwritable(document).forEach(name -> top.warn(ConfigChange.unwritable(name)));
         SlotSettings.of(document).problems().forEach(top::warn);

@@ -133,6 +133,11 @@ public final class ConfigSection {
         return value(key, Boolean.class);
     }
 
+    /** For a flag whose absence differs from both values. */
+    public Optional<Boolean> optionalFlag(String key) {
+        return optional(key, Boolean.class);
+    }
+
     /** An integer, a time in seconds, or a size in bytes. */
     public long integer(String key) {
         return value(key, Long.class);
