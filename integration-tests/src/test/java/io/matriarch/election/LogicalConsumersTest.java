@@ -89,11 +89,14 @@ class LogicalConsumersTest {
     }
 
     @Test
-    void withoutTheSettingAFailoverTakesARowBack() throws Exception {
+    void withTheSettingOffAFailoverTakesARowBack() throws Exception {
         Node primary =
                 start(
                         withParameter(
-                                withParameter(plan(), "sync_replication_slots: 'on'"),
+                                withParameter(
+                                        Plans.withDynamic(
+                                                plan(), "manage_synchronized_standby_slots: false"),
+                                        "sync_replication_slots: 'on'"),
                                 "hot_standby_feedback: 'on'"));
         assertThat(primary.value(LIST)).isEmpty();
         primary = losePrimaryWithUnreplicatedRow(primary, true);
@@ -115,7 +118,7 @@ class LogicalConsumersTest {
     private Node start(LabPlan plan) throws Exception {
         Node primary = cluster.start(plan);
         primary.execute("create publication commits for table commits");
-        subscription = new Subscription(cluster, "commits");
+        subscription = new Subscription(cluster, "commits", true);
         debezium = new DebeziumConsumer(cluster, "commits");
         cluster.await(
                 "both consumers",

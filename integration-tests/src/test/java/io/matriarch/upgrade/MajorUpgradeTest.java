@@ -151,7 +151,7 @@ class MajorUpgradeTest {
         cluster.await(
                 "the slot",
                 () ->
-                        leader.column("select slot_name from pg_replication_slots")
+                        leader.column("select slot_name from pg_replication_slots where failover")
                                 .contains("consumer"));
         lab.background(
                 "PGPASSWORD=%s exec %s/pg_recvlogical -h 127.0.0.1 -p %d -U postgres -d postgres --slot consumer --start --file changes"

@@ -182,7 +182,9 @@ class UpgradeCheckTest {
                                 lab.cluster.lab().member("node1").postgresPort()));
         lab.cluster.await(
                 "the consumer",
-                () -> leader.value("select active from pg_replication_slots").equals("t"));
+                () ->
+                        leader.value("select active and failover from pg_replication_slots")
+                                .equals("t"));
 
         lab.upgrade("--bin-dir", UpgradeLab.binDir(18)).succeed();
         assertThat(leader.value("select plugin from pg_replication_slots")).isEqualTo(plugin);

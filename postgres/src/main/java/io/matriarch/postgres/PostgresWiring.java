@@ -18,6 +18,7 @@ import io.matriarch.postgres.clone.ReplicaCreator;
 import io.matriarch.postgres.conf.AwaitedStandbys;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.diagnostics.Diagnostics;
 import io.matriarch.postgres.diagnostics.HostDefectMonitor;
@@ -164,6 +165,7 @@ final class PostgresWiring {
         // Commits and logical consumers keep waiting for the standbys that the last daemon set.
         files.written(AwaitedStandbys.SETTING).map(StandbyNames::parse).ifPresent(overrides::await);
         overrides.failoverSlots().configure(config.settings());
+        overrides.failoverSlots().inUse(SlotMinimums.anyLogical(installation.get().dataPath()));
         Reloader reloader = new Reloader(installation, tracker, lifecycle, dcs, memberFiles, files);
         AwaitedStandbys awaited = new AwaitedStandbys(installation, tracker, overrides, reloader);
         OwnDatabase database = new OwnDatabase(installation);

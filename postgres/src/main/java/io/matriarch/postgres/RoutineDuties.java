@@ -160,7 +160,8 @@ record RoutineDuties(
         slots.run(
                 cycle.settings(),
                 cycle.view().orElseThrow(),
-                status().filter(it -> !it.inRecovery()).map(RoutineDuties::branch));
+                status().filter(it -> !it.inRecovery()).map(RoutineDuties::branch),
+                status().map(it -> branch(it).timeline()).orElse(0));
     }
 
     private static Branch branch(PostgresStatus status) {

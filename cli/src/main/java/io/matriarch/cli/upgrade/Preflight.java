@@ -53,9 +53,7 @@ final class Preflight {
         String leader = view.leader().get();
         List<UpgradeFindings> findings = checkMembers(leader);
         // The leader removes a stopped standby from a list that it manages.
-        boolean managed =
-                picture.settings().managesFailoverSlots()
-                        && picture.settings().synchronousMode() != Settings.SynchronousMode.OFF;
+        boolean managed = picture.settings().holdsConsumersBack();
         Predicate<String> isAwaited =
                 name ->
                         !managed

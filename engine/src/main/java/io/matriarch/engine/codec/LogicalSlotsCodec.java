@@ -1,6 +1,7 @@
 package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.LogicalSlots;
+import io.matriarch.engine.model.SlotSettings.Decoding;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,16 @@ final class LogicalSlotsCodec {
         values.put("required", List.copyOf(slots.required()));
         values.put("failover", List.copyOf(slots.failover()));
         values.put("lost", List.copyOf(slots.lost()));
+        if (!slots.consumers().isEmpty()) {
+            Map<String, Object> consumers = new LinkedHashMap<>();
+            slots.consumers()
+                    .forEach(
+                            (name, it) -> consumers.put(name, List.of(it.database(), it.plugin())));
+            values.put("consumers", consumers);
+        }
+        if (!slots.invalidated().isEmpty()) {
+            values.put("invalidated", List.copyOf(slots.invalidated()));
+        }
         fields.put(FIELD, values);
         flat.put(FIELD, Json.compact(values));
     }
@@ -37,7 +48,25 @@ final class LogicalSlotsCodec {
                 slots.integer("timeline"),
                 names(slots, "required").orElse(Set.of()),
                 names(slots, "failover").orElse(Set.of()),
-                names(slots, "lost").orElse(Set.of()));
+                names(slots, "lost").orElse(Set.of()),
+                consumers(slots.object("consumers").orElse(Fields.NONE)),
+                names(slots, "invalidated").orElse(Set.of()));
+    }
+
+    /** Each value is a list of the database and the plugin. */
+    private static Map<String, Decoding> consumers(Fields slots) {
+        Map<String, Decoding> consumers = new LinkedHashMap<>();
+        slots.values()
+                .forEach(
+                        (name, value) -> {
+                            if (value instanceof List<?> pair
+                                    && pair.size() == 2
+                                    && pair.getFirst() instanceof String database
+                                    && pair.getLast() instanceof String plugin) {
+                                consumers.put(name, new Decoding(database, plugin));
+                            }
+                        });
+        return consumers;
     }
 
     static Optional<Set<String>> names(Fields fields, String key) {

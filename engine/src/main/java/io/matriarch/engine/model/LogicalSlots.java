@@ -1,10 +1,13 @@
 package io.matriarch.engine.model;
 
+import io.matriarch.engine.model.SlotSettings.Decoding;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -13,45 +16,68 @@ import java.util.TreeSet;
  * @param timeline the leader's timeline
  * @param required the slots that a successor needs
  * @param failover those of them that PostgreSQL synchronizes
- * @param lost failover slots that did not survive a promotion, and do not exist again yet
+ * @param lost slots that did not survive a promotion, and do not exist again yet
+ * @param consumers the required slots that have no entry in {@code slots}
+ * @param invalidated slots that would be required if they were usable
  */
 public record LogicalSlots(
-        int timeline, Set<String> required, Set<String> failover, Set<String> lost) {
-    public static final LogicalSlots NONE = new LogicalSlots(0, Set.of(), Set.of(), Set.of());
+        int timeline,
+        Set<String> required,
+        Set<String> failover,
+        Set<String> lost,
+        Map<String, Decoding> consumers,
+        Set<String> invalidated) {
+    public static final LogicalSlots NONE =
+            new LogicalSlots(0, Set.of(), Set.of(), Set.of(), Map.of(), Set.of());
 
     public LogicalSlots {
         required = Collections.unmodifiableSet(new TreeSet<>(required));
         failover = Collections.unmodifiableSet(new TreeSet<>(failover));
         lost = Collections.unmodifiableSet(new TreeSet<>(lost));
+        consumers = Collections.unmodifiableMap(new TreeMap<>(consumers));
+        invalidated = Collections.unmodifiableSet(new TreeSet<>(invalidated));
     }
 
     /** What a primary on this timeline publishes in place of this value. */
     public LogicalSlots next(int ownTimeline, SlotStatus local, Settings settings) {
-        Set<String> synced = new TreeSet<>();
-        Set<String> gone = new TreeSet<>();
-        if (settings.managesFailoverSlots()) {
-            synced.addAll(local.failover());
-            gone.addAll(lost);
-            // Without a promotion in between, a missing slot was dropped on purpose.
-            if (ownTimeline != timeline) {
-                gone.addAll(failover);
-            }
-            gone.removeAll(local.usable());
+        if (equals(NONE) && local.usable().isEmpty() && local.definitions().isEmpty()) {
+            return NONE; // The usual case, several times in each cycle.
         }
-        Set<String> needed = new TreeSet<>(local.usable());
-        needed.removeIf(name -> !synced.contains(name) && !isPermanent(name, settings));
-        return needed.isEmpty() && gone.isEmpty()
-                ? NONE
-                : new LogicalSlots(ownTimeline, needed, synced, gone);
-    }
 
-    private static boolean isPermanent(String name, Settings settings) {
-        return SlotSettings.of(settings.document()).permanent().containsKey(name);
+        SlotSettings configured = SlotSettings.of(settings.document());
+        Map<String, Decoding> created = new TreeMap<>(local.definitions());
+        created.entrySet().removeIf(it -> !configured.isOfConsumer(it.getKey(), it.getValue()));
+        Set<String> synced =
+                settings.managesFailoverSlots() || local.synchronizes()
+                        ? local.failover()
+                        : Set.of();
+
+        Set<String> needed = new TreeSet<>(configured.permanent().keySet());
+        needed.addAll(created.keySet());
+        needed.addAll(synced);
+        Set<String> broken = new TreeSet<>(needed);
+        broken.retainAll(local.definitions().keySet());
+        broken.removeAll(local.usable());
+        needed.retainAll(local.usable());
+        created.keySet().retainAll(needed);
+
+        Set<String> gone = new TreeSet<>(lost);
+        // Without a promotion in between, a missing slot was dropped on purpose. Only a major
+        // upgrade leads back to the first timeline, and it asks before it drops a slot.
+        if (ownTimeline != timeline && ownTimeline != 1) {
+            gone.addAll(required);
+            gone.addAll(invalidated);
+        }
+        gone.removeAll(local.usable());
+        gone.removeIf(SlotSettings::isOfTableCopy);
+        return needed.isEmpty() && gone.isEmpty() && broken.isEmpty()
+                ? NONE
+                : new LogicalSlots(ownTimeline, needed, synced, gone, created, broken);
     }
 
     /** With a new slot in place of a lost one, the consumer would skip changes without an error. */
     public boolean mayCreate(String name) {
-        return !failover.contains(name) && !lost.contains(name);
+        return !required.contains(name) && !invalidated.contains(name) && !lost.contains(name);
     }
 
     /** The required slots that are not among these. */
@@ -59,12 +85,16 @@ public record LogicalSlots(
         return required.stream().filter(name -> !usable.contains(name)).toList();
     }
 
-    /** Empty also for a member that does not report its slots, such as Patroni. */
+    /** Patroni does not report its slots, but it is known to copy only those in {@code slots}. */
     public List<String> missingOn(PeerStatus member) {
         return member.election()
-                .flatMap(ElectionReport::logicalSlots)
-                .map(this::missingIn)
-                .orElse(List.of());
+                .map(report -> report.logicalSlots().map(this::missingIn).orElse(List.of()))
+                .orElseGet(this::unknownToPatroni);
+    }
+
+    /** The slots that a member with Patroni neither copies nor keeps. */
+    public List<String> unknownToPatroni() {
+        return consumers.keySet().stream().filter(name -> !failover.contains(name)).toList();
     }
 
     /** Why a switchover to this member is refused, if it lacks a slot. */
@@ -79,7 +109,7 @@ public record LogicalSlots(
                         Reason.Kind.OTHER,
                         text,
                         text,
-                        "wait until it has a copy, or accept the loss with matriarchctl failover --candidate "
+                        "wait until it has a copy (see matriarchctl explain), or accept the loss with matriarchctl failover --candidate "
                                 + name));
     }
 

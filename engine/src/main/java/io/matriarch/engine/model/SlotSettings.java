@@ -29,6 +29,8 @@ public record SlotSettings(
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,15}) *(B|kB|MB|GB|TB)?");
     private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
 
+    private static final Pattern TABLE_COPY = Pattern.compile("pg_\\d+_sync_\\d+(_\\d+)?");
+
     /** The section has had three names; the first that holds something counts. */
     private static final List<String> SECTIONS =
             List.of("permanent_replication_slots", "permanent_slots", "slots");
@@ -158,6 +160,18 @@ public record SlotSettings(
     /** Whether there is a permanent logical slot. */
     public boolean decodes() {
         return permanent.values().stream().anyMatch(slot -> slot.decoding().isPresent());
+    }
+
+    /** Whether a subscription uses the slot for the first copy of a table, and then drops it. */
+    public static boolean isOfTableCopy(String name) {
+        return TABLE_COPY.matcher(name).matches();
+    }
+
+    /** Whether a logical slot of the primary survives like a permanent one, without an entry. */
+    public boolean isOfConsumer(String name, Decoding decoding) {
+        return !permanent.containsKey(name)
+                && !isOfTableCopy(name)
+                && !ignores(name, Optional.of(decoding));
     }
 
     /**

@@ -13,6 +13,12 @@ public sealed interface SlotAction {
 
     record CreateLogical(String name, Decoding decoding) implements SlotAction {}
 
+    /**
+     * Turns the {@code failover} option on, because {@code synchronized_standby_slots} holds back
+     * only such slots. A consumer that streams is disconnected for that.
+     */
+    record EnableFailover(String name) implements SlotAction {}
+
     /** A logical slot on a standby advances no further than the replayed WAL. */
     record Advance(String name, Lsn position) implements SlotAction {}
 

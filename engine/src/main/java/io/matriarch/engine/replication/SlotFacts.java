@@ -15,6 +15,9 @@ import java.util.Set;
  * @param now monotonic nanoseconds
  * @param me the name of this member
  * @param primaryBranch empty unless the last observation has found a primary
+ * @param timeline the server's timeline; zero if it is unknown
+ * @param synchronizes PostgreSQL synchronizes failover slots to this member while it is a standby
+ * @param holdsConsumersBack the daemon manages {@code synchronized_standby_slots}
  * @param busy slots with a running statement, which may create them after they were listed
  * @param listed the slots that the daemon puts into {@code synchronized_standby_slots}
  * @param broken slots whose {@link SlotAction.Advance} has failed for lack of WAL since the last
@@ -26,7 +29,10 @@ public record SlotFacts(
         String me,
         Role role,
         Optional<Branch> primaryBranch,
+        int timeline,
         boolean useSlots,
+        boolean synchronizes,
+        boolean holdsConsumersBack,
         Settings settings,
         ClusterView view,
         Set<String> busy,

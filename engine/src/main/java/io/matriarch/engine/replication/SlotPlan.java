@@ -3,42 +3,62 @@ package io.matriarch.engine.replication;
 import io.matriarch.engine.model.SlotSettings.Decoding;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The result of the {@link SlotPlanner}.
  *
+ * @param hasLogicalSlots the cluster has logical slots that must survive a failover
  * @param memory for the next plan
  */
-public record SlotPlan(List<SlotAction> actions, Copies copies, Memory memory) {
+public record SlotPlan(
+        List<SlotAction> actions, Copies copies, boolean hasLogicalSlots, Memory memory) {
 
     /**
-     * The permanent logical slots of a standby. It loads new ones only when it starts.
+     * The copies of logical slots on a standby. It loads new ones only when it starts.
      *
      * @param present the copies that it has
      * @param missing the slots to fetch from the leader
      * @param awaited the slots that must be fetched before it restarts
+     * @param young the slots that are not worth a restart yet, because they may soon be dropped
      */
-    public record Copies(Set<String> present, Map<String, Decoding> missing, Set<String> awaited) {
+    public record Copies(
+            Set<String> present,
+            Map<String, Decoding> missing,
+            Set<String> awaited,
+            Set<String> young) {
         public boolean justifyRestart(Set<String> fetched) {
-            return !fetched.isEmpty() && fetched.containsAll(awaited);
+            return !young.containsAll(fetched) && fetched.containsAll(awaited);
         }
     }
 
     /**
      * What a daemon keeps between two plans.
      *
-     * @param permanent logical slots that have been permanent since the daemon started
+     * @param claims on the slots that exist, or are being created
      * @param primaryTimeline as in the last facts; empty on a standby
      * @param missing the names of {@link Copies#missing}
      * @param missingSince when those have last changed
+     * @param matureAt for each published slot of a consumer, when it is worth a restart; empty
+     *     before the first status of a leader
      */
     public record Memory(
-            Set<String> permanent,
+            Map<String, SlotClaim> claims,
             OptionalInt primaryTimeline,
             Set<String> missing,
-            long missingSince) {
-        public static final Memory INITIAL = new Memory(Set.of(), OptionalInt.empty(), Set.of(), 0);
+            long missingSince,
+            Optional<Map<String, Long>> matureAt) {
+        public static final Memory INITIAL =
+                new Memory(Map.of(), OptionalInt.empty(), Set.of(), 0, Optional.empty());
+
+        /** The same with the claims that this daemon or an earlier one has saved. */
+        public Memory withSaved(Map<String, SlotClaim> saved) {
+            Map<String, SlotClaim> all = new TreeMap<>(saved);
+            all.putAll(claims);
+            return new Memory(all, primaryTimeline, missing, missingSince, matureAt);
+        }
     }
 }

@@ -3,12 +3,14 @@ package io.matriarch.engine.replication;
 import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.model.SlotSettings.Decoding;
+import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.replication.SlotAction.Notice;
 import io.matriarch.engine.replication.WantedSlots.Wanted;
 import java.time.Duration;
@@ -23,11 +25,12 @@ import java.util.TreeSet;
 
 /**
  * Decides which replication slots are created, advanced, copied and dropped. A member needs those
- * of the other members and the permanent ones: see {@link WantedSlots}. An inactive slot is dropped
- * if:
+ * of the other members, the permanent ones, and copies of the logical slots that consumers have
+ * created: see {@link WantedSlots}. An inactive slot is dropped if:
  *
  * <ul>
- *   <li>it is not needed, or blocks PostgreSQL's slot synchronization ({@link #isObsolete});
+ *   <li>it has a {@link SlotClaim} and is not needed, or blocks PostgreSQL's slot synchronization
+ *       ({@link #isObsolete});
  *   <li>it differs from its definition, and can be replaced ({@link #replace});
  *   <li>it is a standby's copy that has lost its WAL ({@link #adjustLogical});
  *   <li>it is physical, and has lost its WAL, retains none, or holds back VACUUM ({@link
@@ -44,7 +47,13 @@ public final class SlotPlanner {
 
     private static final Duration CREATION_TIME = Duration.ofSeconds(10);
 
+    /** A consumer's slot that is dropped sooner restarts no standby. */
+    private static final Duration MATURITY = Duration.ofMinutes(5);
+
     private final SlotFacts facts;
+    private final SlotSettings configured;
+    private final LogicalSlots published;
+    private final Map<String, SlotClaim> claims;
     private final SlotPlan.Memory memory;
     private final ClusterView view;
     private final boolean primary;
@@ -58,6 +67,9 @@ public final class SlotPlanner {
         this.facts = facts;
         this.memory = memory;
         this.view = facts.view();
+        this.configured = SlotSettings.of(facts.settings().document());
+        this.published = view.status().logicalSlots();
+        this.claims = new TreeMap<>(memory.claims());
         this.primary = facts.role() == Role.PRIMARY;
         this.wanted =
                 facts.useSlots()
@@ -70,6 +82,7 @@ public final class SlotPlanner {
     }
 
     private SlotPlan plan() {
+        claim();
         Map<String, Wanted> remaining = new TreeMap<>(wanted);
         facts.slots()
                 .forEach(
@@ -80,12 +93,18 @@ public final class SlotPlanner {
                             }
                         });
         remaining.forEach(this::adjust);
+        if (primary) {
+            reportMissingSlots();
+            enableFailover();
+        }
 
-        // The name of a dropped slot is forgotten, because the operator may use it for another.
-        Set<String> permanent = new TreeSet<>(memory.permanent());
-        permanent.removeIf(
-                name -> !facts.slots().containsKey(name) && !facts.busy().contains(name));
-        wanted.forEach((name, slot) -> slot.decoding().ifPresent(any -> permanent.add(name)));
+        Optional<Map<String, Long>> matureAt = matureAt();
+        Set<String> young = new TreeSet<>(matureAt.orElse(Map.of()).keySet());
+        young.removeIf(
+                name ->
+                        facts.now() - matureAt.orElseThrow().get(name) >= 0
+                                || configured.permanent().containsKey(name));
+        awaited.removeAll(young);
 
         // The restart waits for all new slots, but only while more of them become available.
         long since =
@@ -95,8 +114,105 @@ public final class SlotPlanner {
         return new SlotPlan(
                 actions,
                 new SlotPlan.Copies(
-                        copies, missing, facts.now() - since < wait.toNanos() ? awaited : Set.of()),
-                new SlotPlan.Memory(permanent, primaryTimeline(), missing.keySet(), since));
+                        copies,
+                        missing,
+                        facts.now() - since < wait.toNanos() ? awaited : Set.of(),
+                        young),
+                hasLogicalSlots(),
+                new SlotPlan.Memory(claims, primaryTimeline(), missing.keySet(), since, matureAt));
+    }
+
+    /** The local slots count too, because {@code /status} can be missing, or be Patroni's. */
+    private boolean hasLogicalSlots() {
+        return !published.required().isEmpty()
+                || facts.slots().entrySet().stream()
+                        .filter(slot -> slot.getValue().decoding().isPresent())
+                        .filter(slot -> claims.containsKey(slot.getKey()))
+                        .anyMatch(
+                                slot ->
+                                        !configured.ignores(
+                                                slot.getKey(), slot.getValue().decoding()));
+    }
+
+    private void claim() {
+        // The name of a dropped slot is forgotten, because a consumer may use it for another.
+        claims.keySet()
+                .removeIf(name -> !facts.slots().containsKey(name) && !facts.busy().contains(name));
+        // A former primary may have got a slot just before its demotion.
+        if (primary || memory.primaryTimeline().isPresent()) {
+            facts.slots()
+                    .forEach(
+                            (name, slot) -> {
+                                if (slot.decoding().isPresent()) {
+                                    claims.putIfAbsent(name, SlotClaim.REPLICATED);
+                                }
+                            });
+        }
+        wanted.forEach(
+                (name, goal) ->
+                        claims.put(
+                                name,
+                                goal.decoding().isEmpty()
+                                                || configured.permanent().containsKey(name)
+                                        ? SlotClaim.CONFIGURED
+                                        : SlotClaim.REPLICATED));
+    }
+
+    /** The slots that a new daemon finds are of unknown age, and it copies them at once. */
+    private Optional<Map<String, Long>> matureAt() {
+        if (!hasStatus()) {
+            return memory.matureAt();
+        }
+        long ofNewSlot = facts.now() + (memory.matureAt().isEmpty() ? 0 : MATURITY.toNanos());
+        Map<String, Long> known = memory.matureAt().orElse(Map.of());
+        Map<String, Long> times = new TreeMap<>();
+        published
+                .consumers()
+                .keySet()
+                .forEach(it -> times.put(it, known.getOrDefault(it, ofNewSlot)));
+        return Optional.of(times);
+    }
+
+    /** False while the DCS has lost {@code /status}, which then says nothing about any slot. */
+    private boolean hasStatus() {
+        return !view.status().optime().isZero() || !view.status().slots().isEmpty();
+    }
+
+    /** A slot that is missing later than in the first plan is new, or was dropped on purpose. */
+    private void reportMissingSlots() {
+        if (!isFirstPlanOnTimeline()) {
+            return;
+        }
+        Set<String> expected = new TreeSet<>(published.consumers().keySet());
+        expected.addAll(published.lost());
+        wanted.forEach((name, goal) -> goal.decoding().ifPresent(any -> expected.add(name)));
+        expected.removeAll(facts.slots().keySet());
+        for (String name : expected) {
+            Lsn position = view.status().slots().getOrDefault(name, Lsn.ZERO);
+            if (facts.primaryTimeline() != 1 || !position.isZero()) {
+                actions.addFirst(new SlotAction.Report(name, Notice.NOT_INHERITED, position));
+            }
+        }
+    }
+
+    /** Patroni copies no failover slot, so the option would cost its members their copies. */
+    private void enableFailover() {
+        if (!facts.holdsConsumersBack()
+                || facts.settings().pause()
+                || view.members().values().stream().anyMatch(Member::runsPatroni)) {
+            return;
+        }
+        for (String name : published.required()) {
+            ReplicationSlot slot = facts.slots().get(name);
+            if (slot != null
+                    && slot.decoding().isPresent()
+                    && !slot.failover()
+                    && !slot.lost()
+                    && !slot.confirmed().isZero()
+                    && actions.stream().noneMatch(action -> action.name().equals(name))) {
+                actions.add(new SlotAction.EnableFailover(name));
+            }
+        }
     }
 
     private OptionalInt primaryTimeline() {
@@ -146,23 +262,31 @@ public final class SlotPlanner {
                 && facts.role() == Role.REPLICA
                 && slot.decoding().isPresent()
                 && !slot.synced()
-                && (slot.failover() || isFailoverSlot(name));
+                && isLeftToPostgres(name, slot);
+    }
+
+    private boolean isLeftToPostgres(String name, ReplicationSlot slot) {
+        return isFailoverSlot(name) || (slot.failover() && facts.synchronizes());
     }
 
     private boolean isFailoverSlot(String name) {
-        return view.status().logicalSlots().failover().contains(name);
+        return published.failover().contains(name);
     }
 
     private boolean isOursToDrop(String name, ReplicationSlot slot) {
-        if (SlotSettings.of(facts.settings().document()).ignores(name, slot.decoding())) {
+        if (configured.ignores(name, slot.decoding())) {
             return false;
         }
-        if (slot.decoding().isEmpty()) {
-            return facts.useSlots() || isOfMember(name);
+        if (slot.decoding().isEmpty() && (isOfMember(name) || name.equals(StandbyNames.NOBODY))) {
+            return true;
         }
-        // A slot that was created by hand has a consumer. On a standby it would only retain WAL.
-        boolean byHand = primary && !memory.permanent().contains(name);
-        return facts.useSlots() && !byHand && !slot.synced();
+        if (!facts.useSlots() || !claims.containsKey(name) || (slot.synced() && !primary)) {
+            return false;
+        }
+        return switch (claims.get(name)) {
+            case CONFIGURED -> true;
+            case REPLICATED -> !primary && hasStatus();
+        };
     }
 
     private boolean isOfMember(String name) {
@@ -192,12 +316,7 @@ public final class SlotPlanner {
         if (goal.decoding().isEmpty()) {
             // Consumers get WAL up to a listed slot's position, so only its standby may set that.
             actions.add(new SlotAction.CreatePhysical(name, !facts.listed().contains(name)));
-        } else if (primary && view.status().logicalSlots().mayCreate(name)) {
-            // A slot that is missing later is new, or the operator has dropped it.
-            if (isFirstPlanOnTimeline()
-                    && (facts.primaryTimeline() != 1 || !goal.position().isZero())) {
-                actions.add(new SlotAction.Report(name, Notice.NOT_INHERITED, goal.position()));
-            }
+        } else if (primary && published.mayCreate(name)) {
             actions.add(new SlotAction.CreateLogical(name, goal.decoding().get()));
         } else if (!primary && !isFailoverSlot(name)) {
             awaited.add(name);
@@ -221,7 +340,7 @@ public final class SlotPlanner {
         // A physical slot can always be created, but a standby waits for the leader to do that.
         boolean ready =
                 check.map(facts.replaceable()::contains)
-                        .orElse(primary || !view.status().logicalSlots().required().contains(name));
+                        .orElse(primary || !published.required().contains(name));
         if (ready) {
             if (primary && slot.decoding().isPresent() && !slot.active()) {
                 actions.add(new SlotAction.Report(name, Notice.REPLACED, slot.confirmed()));
@@ -242,12 +361,20 @@ public final class SlotPlanner {
             } else if (!slot.synced()) {
                 drop(name); // It is copied again.
             }
-        } else if (!primary && !slot.failover() && !goal.position().isZero()) {
+        } else if (!primary
+                && !slot.synced()
+                && !isLeftToPostgres(name, slot)
+                && !goal.position().isZero()) {
             copies.add(name);
-            if (goal.position().after(slot.confirmed()) && !slot.active()) {
+            if (goal.position().after(slot.confirmed()) && !slot.active() && !isStatusOutdated()) {
                 actions.add(new SlotAction.Advance(name, goal.position()));
             }
         }
+    }
+
+    /** Positions from an earlier timeline can be those of an earlier slot with the same name. */
+    private boolean isStatusOutdated() {
+        return published.timeline() != 0 && published.timeline() < facts.timeline();
     }
 
     /** The primary of that timeline may have created the slot again, and failed to publish that. */
@@ -287,6 +414,9 @@ public final class SlotPlanner {
                 slot.active()
                         ? new SlotAction.Report(name, Notice.ACTIVE, slot.confirmed())
                         : new SlotAction.Drop(name));
+        if (!slot.active() && !wanted.containsKey(name)) {
+            claims.remove(name); // Its consumer may create it again before the next plan.
+        }
         return !slot.active();
     }
 }

@@ -48,6 +48,7 @@ public final class WantedSlots {
         if (!nofailover) {
             wanted.ofAbsentMembers();
             wanted.permanent();
+            wanted.ofConsumers();
         }
         return wanted.slots;
     }
@@ -112,6 +113,23 @@ public final class WantedSlots {
                                         name, new Wanted(slot.decoding(), leader, published(name)));
                             }
                         });
+    }
+
+    /** A standby copies the slots that consumers have created. The leader never creates them. */
+    private void ofConsumers() {
+        if (!leader) {
+            view.status()
+                    .logicalSlots()
+                    .consumers()
+                    .forEach(
+                            (name, decoding) ->
+                                    slots.putIfAbsent(
+                                            name,
+                                            new Wanted(
+                                                    Optional.of(decoding),
+                                                    false,
+                                                    published(name))));
+        }
     }
 
     private static Wanted physical(boolean inUse, Lsn position) {

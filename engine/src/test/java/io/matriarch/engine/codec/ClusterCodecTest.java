@@ -297,6 +297,16 @@ class ClusterCodecTest {
     }
 
     @Test
+    void theSlotsOfConsumersSurviveARoundTrip() {
+        String text =
+                """
+                {"optime":5,"matriarch_logical_slots":{"timeline":2,"required":["cdc"],"failover":[],\
+                "lost":[],"consumers":{"cdc":["shop","pgoutput"]},"invalidated":["old"]}}""";
+        assertThat(ClusterCodec.status(view(EntryKind.STATUS, text).status()).text())
+                .isEqualTo(text);
+    }
+
+    @Test
     void theStatusOfAStandbyClusterKeepsItsSiteWhenTheLeaseIsReleased() {
         String text = "{\"optime\":5,\"matriarch_followed_site\":\"postgres://a:1,b:2\"}";
         ClusterStatus status = view(EntryKind.STATUS, text).status().withOptime(new Lsn(5));

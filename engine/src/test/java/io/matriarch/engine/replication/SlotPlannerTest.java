@@ -7,7 +7,9 @@ import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SlotSettings.Decoding;
 import io.matriarch.engine.replication.SlotAction.Notice;
@@ -22,7 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The permanent logical slots of the leader a and of the standby b. */
+/** The slots of the leader a and of the standby b. */
 class SlotPlannerTest {
     private static final Decoding SHOP = new Decoding("shop", "pgoutput");
     private static final Map<String, String> DEFINITION =
@@ -39,6 +41,9 @@ class SlotPlannerTest {
     private Set<SlotAction.CheckReplacement> replaceable = Set.of();
     private SlotPlan.Memory memory = SlotPlan.Memory.INITIAL;
     private Set<String> busy = Set.of();
+    private final TreeMap<String, Member> members = new TreeMap<>();
+    private LogicalSlots logical = LogicalSlots.NONE;
+    private boolean holdsConsumersBack;
     private long now;
 
     @Test
@@ -121,6 +126,136 @@ class SlotPlannerTest {
         assertThat(onStandby().copies().justifyRestart(Set.of("orders"))).isTrue();
     }
 
+    @Test
+    void aPhysicalSlotIsDroppedOnlyWithAClaim() {
+        document.remove("slots");
+        ReplicationSlot physical =
+                new ReplicationSlot(
+                        Optional.empty(),
+                        false,
+                        CONFIRMED,
+                        Lsn.ZERO,
+                        false,
+                        OptionalLong.empty(),
+                        false,
+                        false,
+                        false);
+        slots.putAll(Map.of("receivewal", physical, "removed_member", physical));
+        memory = memory.withSaved(Map.of("removed_member", SlotClaim.CONFIGURED));
+        assertThat(onPrimary(1)).containsExactly(new SlotAction.Drop("removed_member"));
+        assertThat(onStandby().actions()).as("a consumer has taken the name").isEmpty();
+    }
+
+    @Test
+    void aLostSlotIsReportedAndNotCreatedAgain() {
+        logical = new LogicalSlots(1, Set.of("orders"), Set.of(), Set.of(), Map.of(), Set.of());
+        published.put("orders", CONFIRMED);
+        assertThat(onPrimary(2)).containsExactly(report(Notice.NOT_INHERITED, CONFIRMED));
+        logical = new LogicalSlots(2, Set.of(), Set.of(), Set.of("orders"), Map.of(), Set.of());
+        assertThat(onPrimary(2)).isEmpty();
+    }
+
+    @Test
+    void aConsumersSlotIsFetchedAtOnceButRestartsAStandbyOnlyAfterFiveMinutes() {
+        document.remove("slots");
+        published.put("a", CONFIRMED);
+        onStandby();
+        publishConsumersSlot(2);
+        assertThat(onStandby().copies().missing()).containsOnlyKeys("orders");
+        now = Duration.ofSeconds(299).toNanos();
+        assertThat(onStandby().copies().justifyRestart(Set.of("orders"))).isFalse();
+        now = Duration.ofSeconds(300).toNanos();
+        assertThat(onStandby().copies().justifyRestart(Set.of("orders"))).isTrue();
+    }
+
+    @Test
+    void aNewDaemonDoesNotWaitForTheSlotsThatItFinds() {
+        publishConsumersSlot(2);
+        assertThat(onStandby().copies().justifyRestart(Set.of("orders"))).isTrue();
+    }
+
+    @Test
+    void theCopyOfAConsumersSlotFollowsTheOriginal() {
+        have("shop", false);
+        slots.put("created_on_the_standby", slots.get("orders"));
+        publishConsumersSlot(2);
+        assertThat(onStandby().actions())
+                .containsExactly(new SlotAction.Advance("orders", new Lsn(200)));
+
+        logical = LogicalSlots.NONE;
+        published.clear();
+        assertThat(onStandby().actions()).as("the DCS has lost the status").isEmpty();
+        published.put("a", CONFIRMED);
+        assertThat(onStandby().actions()).containsExactly(new SlotAction.Drop("orders"));
+    }
+
+    @Test
+    void aPromotedStandbyKeepsTheCopyOfAConsumersSlot() {
+        have("shop", false);
+        publishConsumersSlot(2);
+        onStandby();
+        assertThat(onPrimary(3)).isEmpty();
+    }
+
+    @Test
+    void aPositionFromAnEarlierTimelineAdvancesNoCopy() {
+        have("shop", false);
+        publishConsumersSlot(1);
+        assertThat(onStandby().actions()).isEmpty();
+    }
+
+    @Test
+    void theFailoverOptionIsTurnedOnUnlessAMemberRunsPatroni() {
+        have("shop", true);
+        publishConsumersSlot(2);
+        assertThat(onPrimary(2)).isEmpty();
+        holdsConsumersBack = true;
+        assertThat(onPrimary(2)).containsExactly(new SlotAction.EnableFailover("orders"));
+        members.put("c", member("c", Role.REPLICA, Optional.empty()));
+        assertThat(onPrimary(2)).noneMatch(SlotAction.EnableFailover.class::isInstance);
+    }
+
+    /** The leader a has the slot "orders", which has no entry. */
+    private void publishConsumersSlot(int timeline) {
+        document.remove("slots");
+        members.put("a", member("a", Role.PRIMARY, Optional.of("id")));
+        published.put("orders", new Lsn(200));
+        logical =
+                new LogicalSlots(
+                        timeline,
+                        Set.of("orders"),
+                        Set.of(),
+                        Set.of(),
+                        Map.of("orders", SHOP),
+                        Set.of());
+    }
+
+    /** With Matriarch, a member key has an ID. */
+    private static Member member(String name, Role role, Optional<String> id) {
+        return new Member(
+                name,
+                Optional.empty(),
+                Optional.empty(),
+                "running",
+                Optional.of(role),
+                Optional.empty(),
+                Member.named(name).tags(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                true,
+                Map.of(),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                id,
+                Optional.empty(),
+                Member.named(name).placement(),
+                Optional.empty());
+    }
+
     private void have(String database, boolean active) {
         slots.put(
                 "orders",
@@ -159,8 +294,20 @@ class SlotPlannerTest {
     private SlotPlan plan(String me, Role role, Optional<Branch> branch) {
         ClusterView view =
                 ClusterCodec.view(Snapshot.empty(0))
-                        .with(Optional.of("a"), new TreeMap<>())
-                        .withStatus(new ClusterStatus(Lsn.ZERO, published, List.of()));
+                        .with(Optional.of("a"), members)
+                        .withStatus(
+                                new ClusterStatus(
+                                        Lsn.ZERO,
+                                        published,
+                                        List.of(),
+                                        Optional.empty(),
+                                        0,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        logical,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty()));
         SlotPlan plan =
                 SlotPlanner.plan(
                         memory,
@@ -169,7 +316,10 @@ class SlotPlannerTest {
                                 me,
                                 role,
                                 branch,
+                                2,
                                 true,
+                                false,
+                                holdsConsumersBack,
                                 DynamicConfig.settings(document).settings(),
                                 view,
                                 busy,

@@ -2,6 +2,7 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
@@ -66,7 +67,10 @@ final class ModelSlotMaintenance {
                                 node.name(),
                                 role,
                                 branch,
+                                server.timeline().number(),
                                 true,
+                                false,
+                                false,
                                 settings,
                                 view,
                                 Set.of(),
@@ -91,6 +95,10 @@ final class ModelSlotMaintenance {
                                                         .talks(node.name(), it.name()));
         plan.actions().forEach(action -> carryOut(action, role, leader));
 
+        if (role == Role.PRIMARY) {
+            createLostSlots(settings, view);
+        }
+
         fetched.clear();
         fetchedAt = world.nanos();
         plan.copies()
@@ -102,6 +110,30 @@ final class ModelSlotMaintenance {
         mayRestart = plan.copies().justifyRestart(fetched.keySet());
         if (node.isServingPrimary()) {
             permanent.consume(server);
+        }
+    }
+
+    /** The operator follows the remedy of {@code logical_slot_lost} at once. */
+    private void createLostSlots(Settings settings, ClusterView view) {
+        Map<String, SlotSettings.Permanent> slots =
+                SlotSettings.of(settings.document()).permanent();
+        LogicalSlots current =
+                view.status()
+                        .logicalSlots()
+                        .next(server.timeline().number(), server.slotStatus(), settings);
+        for (String name : current.lost()) {
+            if (slots.containsKey(name) && permanent.canCreate()) {
+                world.trace(node.name(), "the operator creates the lost slot " + name);
+                server.slotFiles()
+                        .put(
+                                name,
+                                new SlotFile(
+                                        slots.get(name)
+                                                .decoding()
+                                                .map(SlotSettings.Decoding::plugin),
+                                        new Lsn(server.replayed())));
+                permanent.resynchronize(name, node);
+            }
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sets {@code synchronized_standby_slots}, and what failover slots need besides. */
+/** Sets {@code synchronized_standby_slots}, and what logical slots need besides. */
 public final class StandbySlotList {
     static final String SETTING = "synchronized_standby_slots";
 
@@ -45,14 +45,15 @@ public final class StandbySlotList {
      * @param names the {@code synchronous_standby_names} of the same file
      */
     void addTo(Map<String, String> values, StandbyNames names) {
-        if (!overrides.failoverSlots().isOn()) {
-            return;
+        if (overrides.failoverSlots().inUse()) {
+            // The leader must keep the catalog rows that the copies on a standby need.
+            values.put("hot_standby_feedback", "on");
         }
         overrides
                 .failoverSlots()
                 .listFor(names)
                 .ifPresent(slots -> values.put(SETTING, String.join(",", slots)));
-        if (isWalLogical(values.get("wal_level"))) {
+        if (overrides.failoverSlots().isOn() && isWalLogical(values.get("wal_level"))) {
             values.put("hot_standby_feedback", "on");
             values.putIfAbsent("sync_replication_slots", "on");
         }

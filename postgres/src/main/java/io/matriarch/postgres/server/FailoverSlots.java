@@ -11,12 +11,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** What {@code manage_synchronized_standby_slots} means for the local server. Thread-safe. */
+/** Which parameters the logical slots of the cluster need on the local server. Thread-safe. */
 public final class FailoverSlots {
     private final Supplier<Installation> installation;
     private final ParameterOverrides overrides;
     private final AtomicBoolean mismatch = new AtomicBoolean();
     private volatile Settings settings = Settings.defaults();
+    private volatile boolean inUse;
 
     FailoverSlots(Supplier<Installation> installation, ParameterOverrides overrides) {
         this.installation = installation;
@@ -27,10 +28,33 @@ public final class FailoverSlots {
         settings = next;
     }
 
+    /** Whether the cluster has logical slots that must survive a failover. */
+    public boolean inUse() {
+        return inUse;
+    }
+
+    public void inUse(boolean next) {
+        inUse = next;
+    }
+
     /** Whether the standbys synchronize failover slots. May read the data directory. */
     public boolean isOn() {
-        return settings.managesFailoverSlots()
-                && installation.get().config().useSlots()
+        return settings.managesFailoverSlots() && isPossible();
+    }
+
+    /** Without the setting, a cluster without logical slots gets no list. */
+    private boolean isListedByDefault() {
+        return inUse
+                && !installation
+                        .get()
+                        .config()
+                        .parameters()
+                        .containsKey("synchronized_standby_slots")
+                && isPossible();
+    }
+
+    private boolean isPossible() {
+        return installation.get().config().useSlots()
                 && PostgresFeature.FAILOVER_SLOTS.isIn(installation.get().directory().major());
     }
 
@@ -41,7 +65,7 @@ public final class FailoverSlots {
 
     /** The same for a given {@code synchronous_standby_names}. */
     public Optional<List<String>> listFor(StandbyNames names) {
-        return settings.synchronousMode() != Settings.SynchronousMode.OFF && isOn()
+        return settings.holdsConsumersBack() && (isOn() || isListedByDefault())
                 ? Optional.of(names.slots())
                 : Optional.empty();
     }

@@ -58,11 +58,13 @@ final class LeaderSlots {
     }
 
     /**
-     * Those that PostgreSQL itself brings to the standbys are left out.
+     * Slots that PostgreSQL has once synchronized are left out: a standby could not advance them.
      *
      * @param major the local version: another one may save slots in another form
+     * @param synchronizes PostgreSQL brings the failover slots to this member, so they are left out
      */
-    Map<String, Saved> saved(Collection<String> names, int major) throws SQLException {
+    Map<String, Saved> saved(Collection<String> names, int major, boolean synchronizes)
+            throws SQLException {
         Map<String, Saved> saved = new TreeMap<>();
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
@@ -74,8 +76,9 @@ final class LeaderSlots {
                                 + ", but this member runs PostgreSQL "
                                 + major);
             }
+            String excluded = synchronizes ? "s.failover" : "s.synced";
             String others =
-                    PostgresFeature.FAILOVER_SLOTS.isIn(theirs) ? " AND NOT s.failover" : "";
+                    PostgresFeature.FAILOVER_SLOTS.isIn(theirs) ? " AND NOT " + excluded : "";
             try (ResultSet row = statement.executeQuery(STATES.formatted(list(names)) + others)) {
                 while (row.next()) {
                     saved.put(

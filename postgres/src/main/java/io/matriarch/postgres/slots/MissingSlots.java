@@ -1,8 +1,10 @@
 package io.matriarch.postgres.slots;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.replication.ReplicationSlot;
 import io.matriarch.engine.replication.WantedSlots;
@@ -12,6 +14,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,7 +24,8 @@ public final class MissingSlots {
     private MissingSlots() {}
 
     /**
-     * The permanent slots, and the slots that PostgreSQL synchronizes, that are not usable here.
+     * The slots that this member copies, or that PostgreSQL synchronizes, and that are not usable
+     * here.
      */
     public static Set<String> of(
             Installation installation,
@@ -31,6 +35,7 @@ public final class MissingSlots {
             ClusterView view)
             throws SQLException {
         String me = installation.memberName();
+        LogicalSlots published = view.status().logicalSlots();
         Set<String> names = new TreeSet<>();
         if (installation.config().useSlots() && isSet(local, "wal_level", "logical")) {
             WantedSlots.of(me, lifecycle.role(), settings, view)
@@ -53,18 +58,35 @@ public final class MissingSlots {
                         (name, slot) -> {
                             if (slot.failover() && synchronizes && !slot.lost()) {
                                 names.add(name);
-                            } else if (slot.failover() || slot.lost()) {
+                            } else if (published.failover().contains(name) || slot.lost()) {
                                 names.remove(name);
                             }
                         });
             }
         }
         if (view.isLeader(me)) {
-            names.removeIf(name -> !view.status().logicalSlots().mayCreate(name));
+            names.removeAll(published.failover());
+            names.removeAll(published.lost());
         }
         Map<String, ReplicationSlot> present = SlotQuery.list(local);
         names.removeIf(name -> present.containsKey(name) && !present.get(name).lost());
         return names;
+    }
+
+    /** The logical slots of a primary that the daemons copy to the standbys. */
+    public static List<String> copied(Connection primary, Settings settings) throws SQLException {
+        SlotSettings configured = SlotSettings.of(settings.document());
+        boolean synchronizes = SlotQuery.synchronizes(primary);
+        Map<String, ReplicationSlot> slots = SlotQuery.list(primary);
+        slots.values()
+                .removeIf(slot -> slot.decoding().isEmpty() || slot.failover() && synchronizes);
+        return slots.keySet().stream()
+                .filter(
+                        name ->
+                                configured.permanent().containsKey(name)
+                                        || configured.isOfConsumer(
+                                                name, slots.get(name).decoding().orElseThrow()))
+                .toList();
     }
 
     private static boolean isSet(Connection server, String name, String value) throws SQLException {

@@ -4,6 +4,7 @@ import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SlotSettings.Decoding;
+import io.matriarch.engine.replication.SlotClaim;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -95,19 +96,19 @@ public final class SlotCopies {
     /**
      * @param missing names of slots that this standby lacks, and what they decode
      */
-    void fetch(Member leader, Map<String, Decoding> missing) {
+    void fetch(Member leader, Map<String, Decoding> missing, boolean synchronizes) {
         Map<String, LeaderSlots.Saved> usable = new TreeMap<>();
         Map<String, Decoding> due = due(missing);
         try {
             if (!due.isEmpty()) {
                 new LeaderSlots(installation.get().config(), leader)
-                        .saved(due.keySet(), installation.get().directory().major())
+                        .saved(due.keySet(), installation.get().directory().major(), synchronizes)
                         .forEach(
                                 (name, saved) -> {
                                     if (!saved.decoding().equals(due.get(name))) {
                                         troubles.tell(
                                                 subject(name),
-                                                "the leader's slot has another database or plugin than the configuration");
+                                                "the leader's slot has another database or plugin than expected");
                                     } else if (hasWal(name, saved.restart())) {
                                         usable.put(name, saved);
                                     }
@@ -240,6 +241,7 @@ public final class SlotCopies {
                     .get()
                     .files()
                     .writeDirectory(directory().resolve(name), "state", saved.state());
+            new SlotClaimFiles(installation, troubles).write(Map.of(name, SlotClaim.REPLICATED));
             log.info("Copied logical replication slot '{}' from the leader", name);
         } catch (IOException e) {
             troubles.tell(SUBJECT, ErrorText.of(e));

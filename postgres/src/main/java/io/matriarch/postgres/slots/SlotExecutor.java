@@ -14,6 +14,7 @@ import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +51,18 @@ public final class SlotExecutor {
             WHERE s.slot_name = %1$s AND NOT s.active AND s.confirmed_flush_lsn < t.lsn
               AND pg_catalog.pg_is_in_recovery()
             """;
+
+    /**
+     * Sessions that call a decoding function are left alone: they release the slot by themselves.
+     */
+    private static final String DISCONNECT =
+            """
+            SELECT pg_catalog.pg_terminate_backend(s.active_pid)
+            FROM pg_catalog.pg_replication_slots s JOIN pg_catalog.pg_stat_replication r ON r.pid = s.active_pid
+            WHERE s.slot_name = %s AND NOT s.failover
+            """;
+
+    private static final int ALTER_TIMEOUT_SECONDS = 10;
 
     /** A renamed database keeps its OID. */
     private static final String IDENTITY =
@@ -145,6 +158,9 @@ public final class SlotExecutor {
                     job -> query(job, create, name, it.decoding().plugin()))) {
                 LOG.info("Creating logical replication slot '{}'", name);
             }
+        } else if (action instanceof SlotAction.EnableFailover it) {
+            String database = facts.slots().get(name).decoding().orElseThrow().database();
+            jobs.start(it, database, job -> enableFailover(job, name));
         } else if (action instanceof SlotAction.Advance it) {
             Optional<SlotSettings.Decoding> decoding = facts.slots().get(name).decoding();
             if (decoding.isPresent()) {
@@ -191,6 +207,21 @@ public final class SlotExecutor {
         } else if (from.isPresent() && from.get().after(position.get())) {
             query(sql, ADVANCE, name, from.get());
         }
+    }
+
+    /**
+     * The command waits until the slot is released, so it gets the slot before the consumer does.
+     */
+    private static void enableFailover(Connection walSender, String name) throws SQLException {
+        boolean disconnected = !query(walSender, DISCONNECT, name).isEmpty();
+        try (Statement statement = walSender.createStatement()) {
+            statement.setQueryTimeout(ALTER_TIMEOUT_SECONDS);
+            statement.execute("ALTER_REPLICATION_SLOT \"" + name + "\" (FAILOVER true)");
+        }
+        LOG.info(
+                "Turned on the failover option of logical replication slot '{}', so that its consumer waits for the synchronous standbys{}",
+                name,
+                disconnected ? "; the consumer was disconnected for that" : "");
     }
 
     private void advanceCopy(Connection sql, SlotAction.Advance action) throws SQLException {

@@ -67,7 +67,7 @@ public final class SlotFetcher {
 
     private void fetch(Member leader, SlotPlan.Copies plan, SlotFacts facts) {
         try {
-            copies.fetch(leader, plan.missing());
+            copies.fetch(leader, plan.missing(), facts.synchronizes());
             Map<String, OptionalLong> horizons = new TreeMap<>();
             plan.present()
                     .forEach(name -> horizons.put(name, facts.slots().get(name).catalogXmin()));

@@ -25,6 +25,9 @@ final class SlotJobs {
     /** After a failure or a check. The HA loop can have several cycles in a second. */
     private static final Duration RETRY = Duration.ofSeconds(3);
 
+    /** Each attempt to alter a slot disconnects its consumer. */
+    private static final Duration ALTER_RETRY = Duration.ofMinutes(1);
+
     /** The server would log several lines each time that a slot advances. */
     private static final String QUIET =
             "SELECT pg_catalog.set_config('log_min_messages', 'error', false) FROM pg_catalog.pg_roles WHERE rolname = current_user AND rolsuper";
@@ -65,10 +68,11 @@ final class SlotJobs {
     private void run(SlotAction action, String database, Job job) {
         SlotTroubles.Subject subject = subject(action);
         boolean waits = action instanceof SlotAction.CheckReplacement;
+        boolean alters = action instanceof SlotAction.EnableFailover;
         Map<String, String> keys = installation.get().login();
         keys.put("dbname", database);
         connections.acquireUninterruptibly();
-        try (Connection connection = Sql.unhurried(keys)) {
+        try (Connection connection = alters ? Sql.walSender(keys) : Sql.unhurried(keys)) {
             Sql.column(connection, QUIET);
             job.run(connection);
             troubles.over(subject);
@@ -77,7 +81,8 @@ final class SlotJobs {
             waits = true;
         } finally {
             if (waits) {
-                postponed.put(action, Deadline.after(System::nanoTime, RETRY));
+                postponed.put(
+                        action, Deadline.after(System::nanoTime, alters ? ALTER_RETRY : RETRY));
             }
             connections.release();
             running.remove(subject);

@@ -46,7 +46,7 @@ public final class SlotMaintenance {
             Optional<Branch> primaryBranch,
             boolean useSlots,
             Optional<ServerProcess> server,
-            List<String> slotList) {}
+            Optional<List<String>> slotList) {}
 
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
@@ -55,6 +55,7 @@ public final class SlotMaintenance {
     private final SlotTroubles troubles;
     private final SlotExecutor executor;
     private final SlotFetcher fetcher;
+    private final SlotClaimFiles claims;
     private SlotPlan.Memory memory = SlotPlan.Memory.INITIAL;
     private Optional<Connection> connection = Optional.empty();
     private Optional<ServerProcess> server = Optional.empty();
@@ -80,10 +81,12 @@ public final class SlotMaintenance {
         this.troubles = troubles;
         this.executor = executor;
         this.fetcher = fetcher;
+        this.claims = new SlotClaimFiles(installation, troubles);
     }
 
-    /** See {@link SlotFacts} for the branch. */
-    public void run(Settings settings, ClusterView view, Optional<Branch> primaryBranch)
+    /** See {@link SlotFacts} for the branch and the timeline. */
+    public void run(
+            Settings settings, ClusterView view, Optional<Branch> primaryBranch, int timeline)
             throws SQLException {
         Optional<ServerProcess> running = tracker.postmaster();
         Inputs inputs =
@@ -93,7 +96,7 @@ public final class SlotMaintenance {
                         primaryBranch,
                         installation.get().config().useSlots(),
                         running,
-                        overrides.failoverSlots().list().orElse(List.of()));
+                        overrides.failoverSlots().list());
         if (settled.filter(inputs::equals).isPresent()) {
             return;
         }
@@ -107,17 +110,23 @@ public final class SlotMaintenance {
                             installation.get().memberName(),
                             lifecycle.role(),
                             primaryBranch,
+                            timeline,
                             inputs.useSlots(),
+                            overrides.failoverSlots().isOn() || SlotQuery.synchronizes(sql),
+                            inputs.slotList().isPresent(),
                             settings,
                             view,
                             executor.busySlots(),
                             SlotQuery.list(sql),
-                            inputs.slotList(),
+                            inputs.slotList().orElse(List.of()),
                             executor.takeBroken(),
                             executor.takeReplaceable());
-            SlotPlan plan = SlotPlanner.plan(memory, facts);
+            SlotPlan plan =
+                    SlotPlanner.plan(memory.withSaved(claims.read(facts.slots().keySet())), facts);
             executor.run(plan.actions(), facts, sql);
             memory = plan.memory();
+            claims.write(memory.claims());
+            overrides.failoverSlots().inUse(plan.hasLogicalSlots());
             fetcher.run(plan.copies(), facts, server);
             new StandbySlotList(installation, tracker, overrides).createMissing(sql);
             if (primaryBranch.isPresent() && plan.actions().isEmpty() && facts.busy().isEmpty()) {

@@ -54,6 +54,12 @@ final class SlotQuery {
         return slots;
     }
 
+    /** Whether PostgreSQL synchronizes failover slots to this server while it is a standby. */
+    static boolean synchronizes(Connection sql) throws SQLException {
+        return PostgresFeature.FAILOVER_SLOTS.isIn(sql.getMetaData().getDatabaseMajorVersion())
+                && Sql.column(sql, "SHOW sync_replication_slots").contains("on");
+    }
+
     private static Optional<Decoding> decoding(String database, String plugin) {
         return plugin == null ? Optional.empty() : Optional.of(new Decoding(database, plugin));
     }

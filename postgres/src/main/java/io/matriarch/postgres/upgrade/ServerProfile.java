@@ -4,8 +4,8 @@ import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Settings;
-import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.slots.MissingSlots;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +15,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -75,13 +74,9 @@ record ServerProfile(
             options.add("--allow-group-access");
         }
         List<String> logical =
-                Sql.column(
-                        server,
-                        "SELECT slot_name FROM pg_catalog.pg_replication_slots s WHERE slot_type = 'logical' AND pg_catalog.to_jsonb(s) ->> 'failover' IS DISTINCT FROM 'true'");
-        logical.retainAll(
                 installation.get().config().useSlots()
-                        ? SlotSettings.of(settings.document()).permanent().keySet()
-                        : Set.of());
+                        ? MissingSlots.copied(server, settings)
+                        : List.of();
         return new ServerProfile(
                 Sql.column(server, "SELECT rolname FROM pg_catalog.pg_roles WHERE oid = 10").get(0),
                 options,

@@ -156,7 +156,7 @@ class LogicalSlotsTest {
             Files.write(file, saved);
 
             LeaderSlots leader = new LeaderSlots(a.config(), a.member(Role.PRIMARY));
-            assertThat(leader.saved(List.of("changes"), a.major()).get("changes").restart())
+            assertThat(leader.saved(List.of("changes"), a.major(), false).get("changes").restart())
                     .isEqualTo(Lsn.parse(before));
         }
     }

@@ -9,6 +9,7 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.Node;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,20 +46,28 @@ class SlotsTest {
             slots.put("changes", Map.of("database", "postgres", "plugin", "test_decoding"));
             Map<String, Object> document = new HashMap<>(Map.of("slots", slots));
             cluster.apply(a, document);
-            awaitSlots(a, "b,changes,here,zz");
+            awaitSlots(a, "b,changes,foreign_one,here,zz");
 
             a.sql("SELECT pg_create_logical_replication_slot('made_by_hand', 'test_decoding')");
-            a.sql("SELECT pg_create_physical_replication_slot('foreign_two', true)");
-            document.put(
-                    "ignore_slots", List.of(Map.of("type", "physical", "name", "foreign_two")));
-            slots.remove("here");
-            slots.remove("changes");
+            Path claim = a.data().resolve("pg_replslot/changes/matriarch.claim");
+            eventually()
+                    .until(
+                            () -> {
+                                cluster.apply(a, document);
+                                return Files.exists(claim);
+                            });
+
+            // The entries are removed while the daemon is down.
+            a.reopen();
+            a.observe();
+            document.put("ignore_slots", List.of(Map.of("type", "physical", "name", "zz")));
+            slots.keySet().removeAll(List.of("here", "changes", "zz"));
             cluster.apply(a, document);
-            awaitSlots(a, "b,foreign_two,made_by_hand,zz");
+            awaitSlots(a, "b,foreign_one,made_by_hand,zz");
 
             a.useSlots = false;
             cluster.apply(a, document);
-            awaitSlots(a, "foreign_two,made_by_hand,zz");
+            awaitSlots(a, "foreign_one,made_by_hand,zz");
 
             a.parameters.put("wal_level", "replica");
             a.parameters.put("max_replication_slots", "2");
@@ -79,7 +88,8 @@ class SlotsTest {
             a.sql("SELECT pg_create_physical_replication_slot('b', true)");
             a.sql("SELECT pg_create_physical_replication_slot('absent', true)");
             a.sql("SELECT pg_create_physical_replication_slot('foreign', true)");
-            a.sql("SELECT pg_create_physical_replication_slot('unknown_here', true)");
+            new Cluster(a).with("b").with("removed").apply(a, Map.of());
+            awaitSlots(a, "absent,b,foreign,removed");
             a.sql("SELECT pg_create_physical_replication_slot('kept', true)");
             b.parameters.put("hot_standby_feedback", "on");
             b.parameters.put("wal_receiver_status_interval", "1s");
@@ -103,7 +113,8 @@ class SlotsTest {
                             () -> {
                                 cluster.apply(a, document);
                                 Map<String, Lsn> slots = a.observe().status().orElseThrow().slots();
-                                assertThat(slots).containsOnlyKeys("b", "absent", "c", "kept");
+                                assertThat(slots)
+                                        .containsOnlyKeys("b", "absent", "c", "foreign", "kept");
                                 assertThat(slots.get("b")).isEqualTo(target);
                                 assertThat(slots.get("absent")).isEqualTo(target);
                                 assertThat(slots.get("c")).isEqualTo(target);

@@ -343,7 +343,9 @@ final class Viewpoint {
                         new SlotStatus(
                                 slots.orElse(published.required()),
                                 published.failover(),
-                                List.of()));
+                                List.of(),
+                                published.consumers(),
+                                true));
         return new LocalState(
                 LocalState.DataDirectory.PRESENT,
                 "",

@@ -15,6 +15,7 @@ import io.matriarch.engine.model.PendingChange;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.model.SlotSettings.Decoding;
 import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.BackupState;
@@ -244,11 +245,34 @@ final class Incident {
         return status(status -> with(status, "slots", Map.of(name, new Lsn(END - retained))));
     }
 
+    Incident onTimeline(int timeline) {
+        return status(status -> with(status, "timeline", timeline));
+    }
+
+    Incident runsPatroni(String member) {
+        situations.key(member, member, Optional.empty(), Optional.empty());
+        return this;
+    }
+
+    /** A consumer has created the slot "cdc" without the failover option. */
+    Incident consumersSlot() {
+        SlotStatus slots =
+                new SlotStatus(
+                        Set.of("cdc"),
+                        Set.of(),
+                        List.of(),
+                        Map.of("cdc", new Decoding("shop", "pgoutput")),
+                        false);
+        return status(status -> with(with(status, "logical", slots), "serverVersion", 180000));
+    }
+
     /** The leader of timeline 7 has published the failover slot "cdc". */
     Incident logical(SlotStatus slots) {
         situations
                 .configured("manage_synchronized_standby_slots", true)
-                .logicalSlots(new LogicalSlots(7, Set.of("cdc"), Set.of("cdc"), Set.of()));
+                .logicalSlots(
+                        new LogicalSlots(
+                                7, Set.of("cdc"), Set.of("cdc"), Set.of(), Map.of(), Set.of()));
         return status(status -> with(with(status, "logical", slots), "serverVersion", 180000));
     }
 

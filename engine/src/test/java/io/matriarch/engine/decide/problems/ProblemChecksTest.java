@@ -563,20 +563,44 @@ class ProblemChecksTest {
         Set<String> cdc = Set.of("cdc");
         return Stream.of(
                 new Row(
-                        onPrimary().logical(SlotStatus.NONE),
+                        onPrimary().logical(SlotStatus.NONE).onTimeline(8),
                         "critical logical_slot_lost",
                         "no usable copy",
                         "resynchronize its consumer"),
                 new Row(
-                        onPrimary().logical(new SlotStatus(cdc, cdc, List.of("gone"))),
+                        onPrimary()
+                                .logical(new SlotStatus(cdc, cdc, List.of("gone"), Map.of(), true)),
                         "warning consumers_stalled",
                         "inactive or far behind: gone",
                         "get the standby streaming"),
                 new Row(
-                        onPrimary().logical(new SlotStatus(cdc, Set.of(), List.of())),
+                        onPrimary()
+                                .consumersSlot()
+                                .where(s -> s.configured("synchronous_mode", true)),
                         "warning logical_slot_not_ready",
                         "only failover slots",
-                        "ALTER SUBSCRIPTION"),
+                        "turns the option on"),
+                new Row(
+                        onPrimary()
+                                .consumersSlot()
+                                .where(s -> s.streaming("c", Incident.END))
+                                .runsPatroni("c"),
+                        "warning logical_slot_not_ready",
+                        "Patroni copies and keeps only",
+                        "add each logical slot"),
+                new Row(
+                        onReplica()
+                                .runsPatroni("b")
+                                .where(
+                                        s ->
+                                                s.configured(
+                                                        "postgresql",
+                                                        Map.of(
+                                                                "parameters",
+                                                                Map.of("wal_level", "logical")))),
+                        "warning logical_slot_not_ready",
+                        "Patroni copies and keeps only",
+                        "add each logical slot"),
                 new Row(
                         onReplica().logical(SlotStatus.NONE),
                         "warning logical_slot_not_ready",

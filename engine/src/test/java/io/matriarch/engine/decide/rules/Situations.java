@@ -1089,6 +1089,12 @@ public final class Situations {
 
     /** The member key of a Matriarch member whose PostgreSQL is on this host. */
     public Situations key(String name, String host, String memberId, Optional<Term> published) {
+        return key(name, host, Optional.of(memberId), published);
+    }
+
+    /** Without an ID, the key is like Patroni's. */
+    public Situations key(
+            String name, String host, Optional<String> memberId, Optional<Term> published) {
         Member m = members.get(name);
         members.put(
                 name,
@@ -1110,7 +1116,7 @@ public final class Situations {
                         m.scheduledRestart(),
                         m.pause(),
                         m.copy(),
-                        Optional.of(memberId),
+                        memberId,
                         published,
                         Placement.NONE,
                         Optional.empty()));
