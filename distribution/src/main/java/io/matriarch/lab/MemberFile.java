@@ -15,6 +15,12 @@ public final class MemberFile {
     /** Where the members' leader record is. */
     public static final String LEADER_KEY = NAMESPACE + SCOPE + "/leader";
 
+    /**
+     * The line that turns off what a bootstrap would turn on. It is a YAML merge, so a plan can set
+     * the same keys again. A plan that tests a new cluster's own values removes it.
+     */
+    public static final String ASYNCHRONOUS = "<<: {synchronous_mode: false, check_timeline: false}";
+
     private MemberFile() {}
 
     /**
@@ -38,6 +44,7 @@ public final class MemberFile {
                  connect_address: 127.0.0.1:%d
                bootstrap:
                  dcs:
+                   %s
                    ttl: %s
                    loop_wait: %d
                    retry_timeout: %d
@@ -76,6 +83,7 @@ public final class MemberFile {
                         member.name(),
                         member.restPort(),
                         member.publicRestPort(),
+                        ASYNCHRONOUS,
                         plan.ttl() < LabPlan.LEAST_TTL
                                 ? LabPlan.LEAST_TTL + "\n    short_ttl: " + plan.ttl()
                                 : plan.ttl(),

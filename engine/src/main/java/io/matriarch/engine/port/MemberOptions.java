@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param apiUrl published
  * @param proxyUrl published, if there is a pooler
  * @param tags published
- * @param bootstrap the first dynamic configuration; empty if this member may not bootstrap
+ * @param bootstrap {@code bootstrap.dcs} as it is written; empty if this member may not bootstrap
+ * @param newCluster the first dynamic configuration of a cluster that this member creates
  * @param usePgRewind a former primary may be rewound
  * @param removeOnDivergedTimelines it may be wiped instead
  * @param removeOnRewindFailure it may be wiped after a failed rewind
@@ -34,6 +35,7 @@ public record MemberOptions(
         Optional<String> proxyUrl,
         Tags tags,
         Optional<Map<String, Object>> bootstrap,
+        Optional<Map<String, Object>> newCluster,
         boolean usePgRewind,
         boolean removeOnDivergedTimelines,
         boolean removeOnRewindFailure,

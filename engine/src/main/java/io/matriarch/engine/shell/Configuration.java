@@ -1,5 +1,6 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.config.dynamic.NewClusterConfig;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.LocalConfig;
@@ -108,6 +109,16 @@ final class Configuration {
         }
     }
 
+    /**
+     * This member is about to create the cluster. The configuration in effect is saved with the
+     * data, and is written to the DCS if the bootstrap's own write fails or its daemon dies.
+     */
+    void beginNewCluster() {
+        if (current.provisional()) {
+            options.newCluster().ifPresent(first -> tryToUse(() -> current.assuming(first)));
+        }
+    }
+
     /** Logs once for each version of a config key that exists but cannot be read. */
     void reportUnreadable(ClusterView view) {
         if (!view.configVersion().equals(unreadable)) {
@@ -155,6 +166,7 @@ final class Configuration {
                         postgres.proxyUrl(),
                         own.tags(),
                         own.bootstrap().map(BootstrapConfig::dcs),
+                        NewClusterConfig.of(own),
                         postgres.usePgRewind(),
                         postgres.removeOnDivergedTimelines(),
                         postgres.removeOnRewindFailure(),

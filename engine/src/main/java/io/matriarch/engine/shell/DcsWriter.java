@@ -158,7 +158,10 @@ final class DcsWriter {
     private void claimed(StoreAnswer<Outcome<Version>> answer) {
         applied(answer)
                 .ifPresentOrElse(
-                        version -> loop.send(new Event.InitializeClaimed(version)),
+                        version -> {
+                            inputs.configuration.beginNewCluster();
+                            loop.send(new Event.InitializeClaimed(version));
+                        },
                         () -> LOG.info("failed to acquire initialize lock: {}", answer.describe()));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.config.dynamic.NewClusterConfig;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.LocalConfig;
@@ -76,6 +77,7 @@ record MemberFile(
                 Optional.empty(),
                 tags,
                 Optional.of(bootstrap),
+                NewClusterConfig.of(config()),
                 mending == Node.Mending.REWIND,
                 mending == Node.Mending.COPY,
                 false,

@@ -79,6 +79,9 @@ record Timing(
         document.put("retry_timeout", retryTimeout);
         document.put("primary_start_timeout", primaryStartTimeout);
         document.put("maximum_lag_on_failover", 1048576);
+        // A scenario is asynchronous unless it says otherwise, unlike a new cluster.
+        document.put("synchronous_mode", false);
+        document.put("check_timeline", false);
         document.putAll(more);
         if (pause) {
             document.put("pause", true);

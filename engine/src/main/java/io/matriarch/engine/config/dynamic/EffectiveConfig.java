@@ -99,6 +99,11 @@ public record EffectiveConfig(
         return merge(number + 1, nextLocal, settings.document(), provisional);
     }
 
+    /** The configuration with another provisional dynamic part. */
+    public EffectiveConfig assuming(Map<String, Object> dynamic) {
+        return merge(number + 1, local, validPart(local, dynamic), true);
+    }
+
     private static EffectiveConfig merge(
             long number, LocalConfig local, Map<String, Object> dynamic, boolean provisional) {
         return new EffectiveConfig(

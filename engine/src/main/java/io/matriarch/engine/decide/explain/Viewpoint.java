@@ -238,6 +238,7 @@ final class Viewpoint {
                 Optional.empty(),
                 mayLead ? tags.allowingFailover() : tags,
                 Optional.empty(),
+                Optional.empty(),
                 me.usePgRewind(),
                 false,
                 false,

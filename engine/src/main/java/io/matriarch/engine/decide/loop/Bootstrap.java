@@ -98,7 +98,7 @@ final class Bootstrap {
         Guard guard = s.memory().bootstrap().claim().map(Guard::version).orElse(Guard.any());
         return say(s, "writing the system identifier of the new cluster")
                 .then(new Effect.WriteInitialize(s.local().systemId().orElseThrow(), guard))
-                .then(new Effect.WriteConfig(s.me().bootstrap().orElse(Map.of())));
+                .then(new Effect.WriteConfig(s.me().newCluster().orElse(Map.of())));
     }
 
     private static Move acquireLease(Situation s) {

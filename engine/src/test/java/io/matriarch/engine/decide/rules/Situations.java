@@ -1185,6 +1185,7 @@ public final class Situations {
                         Optional.empty(),
                         tags,
                         Optional.of(Map.of("ttl", 30)),
+                        Optional.of(Map.of("ttl", 30, "synchronous_mode", true)),
                         rewind,
                         wipe,
                         wipe,
