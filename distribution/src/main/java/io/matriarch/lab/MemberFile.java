@@ -19,7 +19,8 @@ public final class MemberFile {
      * The line that turns off what a bootstrap would turn on. It is a YAML merge, so a plan can set
      * the same keys again. A plan that tests a new cluster's own values removes it.
      */
-    public static final String ASYNCHRONOUS = "<<: {synchronous_mode: false, check_timeline: false}";
+    public static final String ASYNCHRONOUS =
+            "<<: {synchronous_mode: false, check_timeline: false}";
 
     private MemberFile() {}
 

@@ -1,6 +1,5 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.config.dynamic.NewClusterConfig;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.LocalConfig;
@@ -8,6 +7,7 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.config.dynamic.NewClusterConfig;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Placement;

@@ -1,10 +1,10 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.config.dynamic.NewClusterConfig;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.WatchdogConfig;
+import io.matriarch.engine.config.dynamic.NewClusterConfig;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.model.Tags;

@@ -13,10 +13,12 @@ import org.junit.jupiter.api.Test;
 /** Which clusters become synchronous with a file that names no replication mode. */
 class NewClusterScenarioTest {
     private static final Map<String, Object> FILE = Map.of("ttl", 30);
-    private static final Map<String, Object> SYNCHRONOUS = Map.of("ttl", 30, "synchronous_mode", true);
+    private static final Map<String, Object> SYNCHRONOUS =
+            Map.of("ttl", 30, "synchronous_mode", true);
 
     private final World world = new World(1, 400);
-    private final Cluster cluster = new Cluster(world, RealMember.FACTORY, Cluster.Wrapping.NONE, 20_000, false);
+    private final Cluster cluster =
+            new Cluster(world, RealMember.FACTORY, Cluster.Wrapping.NONE, 20_000, false);
     private final Node node = cluster.add("a", Tags.NONE, FILE);
 
     @BeforeEach
@@ -67,7 +69,9 @@ class NewClusterScenarioTest {
 
     private Map<String, Object> settledConfiguration() {
         world.runFor(Duration.ofMinutes(3));
-        assertThat(cluster.servingPrimary()).as(() -> String.join("\n", world.traceLines())).contains(node);
+        assertThat(cluster.servingPrimary())
+                .as(() -> String.join("\n", world.traceLines()))
+                .contains(node);
         return Json.object(cluster.store().text(EntryKind.CONFIG).orElseThrow());
     }
 }

@@ -14,7 +14,7 @@ final class DynamicTables {
             maximum_lag_on_syncnode | integer -1.. bytes | -1 | immediate lenient advisory | A standby with more lag than this is not used as a synchronous standby. 0 or -1 means no limit.
             maximum_silence_on_syncnode | integer 1.. s | 5 | immediate lenient advisory | A standby that leaves WAL unconfirmed for this long is not used as a synchronous standby.
             maximum_lag_on_slot | size | 1GB | immediate | A [replication slot](slots.md) that retains more WAL than this is reported. 0 turns the report off.
-            check_timeline | boolean | off | immediate lenient | Do not promote a member that is on an older timeline than the cluster.
+            check_timeline | boolean | off | immediate lenient | Do not promote a member that is on an older timeline than the cluster. The bootstrap of an asynchronous cluster turns this on, unless it is set.
             primary_start_timeout | integer 0.. s | 300 | immediate lenient | How long a crashed primary may take to restart before a failover. 0 fails over immediately.
             master_start_timeout | integer 0.. s | | immediate lenient | Old name of `primary_start_timeout`.
             primary_stop_timeout | integer s | 0 | immediate lenient | How long the leader may take to stop PostgreSQL before another member may take over. 0 or less sets no separate limit.
@@ -22,7 +22,7 @@ final class DynamicTables {
             primary_health | section | | each lenient | [Failover from a primary that hangs](primary-health.md).
             primary_race_backoff | integer 0.. s | 0 | immediate lenient | How long replicas delay the leader election while they still receive WAL from the former leader.
             crash_handover | boolean | off | immediate lenient | After a crash with a long recovery, the leader [hands over to a standby](crash-handover.md), without data loss.
-            synchronous_mode | boolean quorum | off | immediate lenient | Use [synchronous replication](synchronous.md): commits wait for standbys.
+            synchronous_mode | boolean quorum | off | immediate lenient | Use [synchronous replication](synchronous.md): commits wait for standbys. The bootstrap of [a new cluster](synchronous.md#the-mode-of-a-new-cluster) turns this on, unless it is set.
             synchronous_mode_strict | boolean | off | immediate lenient | Block commits while no synchronous standby is available.
             synchronous_node_count | integer 1.. | 1 | immediate lenient advisory | Number of standbys that must confirm each commit.
             synchronous_cross_site | word any local_only remote_only prefer_local prefer_remote balanced | any | immediate lenient | The [sites](sites.md#synchronous-standbys) from which synchronous standbys are chosen.

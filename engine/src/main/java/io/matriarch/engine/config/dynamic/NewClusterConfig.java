@@ -1,8 +1,8 @@
 package io.matriarch.engine.config.dynamic;
 
-import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.model.Settings.SynchronousMode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +54,13 @@ public final class NewClusterConfig {
     private static boolean hasStandbyNames(Object section) {
         return section instanceof Map<?, ?> parameters
                 && parameters.entrySet().stream()
-                        .filter(it -> "synchronous_standby_names".equalsIgnoreCase(String.valueOf(it.getKey())))
-                        .anyMatch(it -> it.getValue() != null && !Words.text(it.getValue()).isBlank());
+                        .filter(
+                                it ->
+                                        "synchronous_standby_names"
+                                                .equalsIgnoreCase(String.valueOf(it.getKey())))
+                        .anyMatch(
+                                it ->
+                                        it.getValue() != null
+                                                && !Words.text(it.getValue()).isBlank());
     }
 }

@@ -42,7 +42,10 @@ class NewClusterConfigTest {
                         .formatted(dcs, parameters);
 
         Map<String, Object> first =
-                NewClusterConfig.of(ConfigLoader.load(Optional.empty(), ConfigLoader.inline(yaml), false).config())
+                NewClusterConfig.of(
+                                ConfigLoader.load(
+                                                Optional.empty(), ConfigLoader.inline(yaml), false)
+                                        .config())
                         .orElseThrow();
 
         assertThat(Optional.ofNullable(first.get("synchronous_mode")).map(Object::toString))
