@@ -19,30 +19,30 @@ class BusyCheckpointerTest {
 
     @Test
     void noStandbyIsListedUntilCommitsWait() throws Throwable {
-        Node former = cluster.start(Plans.synchronous().withMembers(2));
-        Node promoted = cluster.awaitSynchronous(former, cluster.others(former));
-        long checkpointer = freezeCheckpointer(promoted);
+        Node primary = cluster.start(Plans.asynchronous().withMembers(2));
+        Node standby = cluster.others(primary).get(0);
+        long checkpointer = freezeCheckpointer(primary);
         try {
-            cluster.switchover(former, promoted);
+            primary.request("PATCH", "/config", "{\"synchronous_mode\": true}");
             cluster.await(
                     "the setting",
-                    () -> promoted.value("show synchronous_standby_names").contains(former.name()));
+                    () -> primary.value("show synchronous_standby_names").contains(standby.name()));
 
             cluster.during(Duration.ofSeconds(6), () -> assertThat(listedStandbys()).isEmpty());
             cluster.await(
                     "the problem",
                     () ->
-                            promoted.request("GET", "/problems", "")
+                            primary.request("GET", "/problems", "")
                                     .body()
                                     .contains("commits_not_waiting"));
-            promoted.commitRows("without a wait");
+            primary.commitRows("without a wait");
         } finally {
             Signals.thaw(checkpointer);
         }
 
-        cluster.awaitSynchronous(promoted, List.of(former));
-        promoted.kill();
-        assertThat(cluster.awaitPrimary(List.of(former)).rows("without a wait"))
+        cluster.awaitSynchronous(primary, List.of(standby));
+        primary.kill();
+        assertThat(cluster.awaitPrimary(List.of(standby)).rows("without a wait"))
                 .isEqualTo(TestCluster.ROWS);
     }
 

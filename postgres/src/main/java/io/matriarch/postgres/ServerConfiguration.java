@@ -107,7 +107,9 @@ final class ServerConfiguration {
         if (settings.synchronousMode() == SynchronousMode.OFF && view.isPresent() && !guarded) {
             overrides.awaitAsConfigured();
         } else if (standby && !actionRuns) {
-            overrides.awaitAsStandby(settings.synchronous());
+            String name = installation.get().memberName();
+            overrides.awaitAsStandby(
+                    settings.synchronous(), view.filter(seen -> seen.isLeader(name)).isPresent());
         }
     }
 

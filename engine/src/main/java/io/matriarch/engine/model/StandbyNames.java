@@ -62,20 +62,29 @@ public record StandbyNames(Kind kind, int count, SortedSet<String> names) {
                 : new StandbyNames(Kind.ANY, Math.min(count, names.size()), names);
     }
 
+    /** One of these standbys must have each commit. The list must not be empty. */
+    public static StandbyNames oneOf(Collection<String> names, boolean quorum) {
+        return new StandbyNames(quorum ? Kind.ANY : Kind.FIRST, 1, names);
+    }
+
     /** No commit is acknowledged. */
     public static StandbyNames nobody(boolean quorum) {
         return quorum ? any(1, List.of(NOBODY)) : all(List.of(NOBODY));
     }
 
     /**
-     * What a standby has instead of this value. In strict mode it has names long before its
+     * What a standby has instead of this value. In synchronous mode it has names long before its
      * promotion, so that its checkpointer is sure to have read them.
+     *
+     * @param leads it holds the leader key, so it may have cleared the names for its promotion
      */
-    public StandbyNames onStandby(Settings.Synchronous settings) {
-        if (settings.mode() == Settings.SynchronousMode.OFF || !settings.strict()) {
+    public StandbyNames onStandby(Settings.Synchronous settings, boolean leads) {
+        if (settings.mode() == Settings.SynchronousMode.OFF) {
             return isNobody() ? OFF : this;
         }
-        return count == 0 ? nobody(settings.mode() == Settings.SynchronousMode.QUORUM) : this;
+        return count == 0 && (settings.strict() || !leads)
+                ? nobody(settings.mode() == Settings.SynchronousMode.QUORUM)
+                : this;
     }
 
     /** The value of {@code synchronized_standby_slots} that goes with this one. */

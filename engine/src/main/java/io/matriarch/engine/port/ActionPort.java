@@ -29,8 +29,8 @@ public interface ActionPort {
 
     /**
      * Sets {@code synchronous_standby_names}, also for later starts. An event follows the reload.
-     * In strict mode, {@link #apply} gives a standby a placeholder until then. Without synchronous
-     * mode and without a sync key, {@link #apply} restores the configured value.
+     * In synchronous mode, {@link #apply} gives a standby a placeholder until then. Without
+     * synchronous mode and without a sync key, {@link #apply} restores the configured value.
      */
     void awaitStandbys(StandbyNames names);
 

@@ -49,6 +49,7 @@ final class Checks {
         cluster.observe(new ActionChecks(cluster));
         watch(cluster, new SiteChecks(cluster));
         cluster.world().watch(new CrossSiteCheck(cluster));
+        watch(cluster, new CommitHoldCheck(cluster));
         watch(cluster, new GuardianChecks(cluster, leases));
         cluster.observe(new AgreementChecks(cluster));
         cluster.observe(new PromotionDelayCheck(cluster.world()));

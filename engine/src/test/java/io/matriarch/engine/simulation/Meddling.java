@@ -68,6 +68,24 @@ class Meddling implements PostgresPort {
         };
     }
 
+    /** Lets commits wait for no standby from the moment of a promotion. */
+    static Cluster.Wrapping promotingWithoutStandbys() {
+        return new Cluster.Wrapping() {
+            @Override
+            public PostgresPort postgres(Node node, PostgresPort port) {
+                return new Meddling(
+                        port,
+                        true,
+                        action -> {
+                            if (action instanceof PostgresAction.Promote) {
+                                node.server().commits().await(StandbyNames.OFF);
+                            }
+                            return action;
+                        });
+            }
+        };
+    }
+
     /** Takes any question for answered with yes. */
     static Cluster.Wrapping agreeing() {
         return new Cluster.Wrapping() {

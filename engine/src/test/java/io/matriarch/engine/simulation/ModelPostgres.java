@@ -489,7 +489,8 @@ final class ModelPostgres implements PostgresPort {
         server.remember(settings.document());
         server.applied = Optional.of(config.postgresql());
         StandbyNames names = server.commits().names();
-        StandbyNames next = names.onStandby(settings.synchronous());
+        boolean leads = view.filter(seen -> seen.isLeader(node.name())).isPresent();
+        StandbyNames next = names.onStandby(settings.synchronous(), leads);
         boolean asynchronous =
                 settings.synchronousMode() == Settings.SynchronousMode.OFF
                         && view.filter(seen -> seen.sync().isEmpty()).isPresent();

@@ -69,9 +69,9 @@ public final class ParameterOverrides {
     }
 
     /** See {@link StandbyNames#onStandby}. */
-    public synchronized void awaitAsStandby(Settings.Synchronous settings) {
+    public synchronized void awaitAsStandby(Settings.Synchronous settings, boolean leads) {
         StandbyNames before = awaited.orElse(StandbyNames.OFF);
-        StandbyNames next = before.onStandby(settings);
+        StandbyNames next = before.onStandby(settings, leads);
         if (!next.equals(before)) {
             await(next);
         }

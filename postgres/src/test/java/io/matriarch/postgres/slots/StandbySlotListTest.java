@@ -26,8 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 class StandbySlotListTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String LIST = "SHOW synchronized_standby_slots";
+
+    /** Some minor versions also get a slot for the placeholder of a standby. */
     private static final String SLOTS =
-            "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots";
+            "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FILTER (WHERE slot_name <> '"
+                    + StandbyNames.NOBODY
+                    + "') FROM pg_replication_slots";
+
     private static final String WORKERS_BACKEND =
             "SELECT pid FROM pg_stat_activity WHERE application_name = 'b' AND backend_type = 'client backend' AND query <> ''";
     private static final String WORKERS_WAIT =

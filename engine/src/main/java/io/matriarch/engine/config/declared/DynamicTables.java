@@ -12,7 +12,7 @@ final class DynamicTables {
             retry_timeout | integer 3.. s | 10 | immediate lease | Timeout for requests to the DCS and to PostgreSQL, including retries. While the DCS is slow, its requests get up to 10 s.
             maximum_lag_on_failover | integer 0.. bytes | 1048576 | immediate lenient | A replica with more lag than this is not promoted automatically.
             maximum_lag_on_syncnode | integer -1.. bytes | -1 | immediate lenient advisory | A standby with more lag than this is not used as a synchronous standby. 0 or -1 means no limit.
-            maximum_silence_on_syncnode | integer 1.. s | 5 | immediate lenient advisory | A standby that leaves WAL unconfirmed for this long is not used as a synchronous standby.
+            maximum_silence_on_syncnode | integer 1.. s | 5 | immediate lenient advisory | A standby that leaves WAL unconfirmed for this long is not used as a synchronous standby. A new primary holds its commits this long for a standby to connect.
             maximum_lag_on_slot | size | 1GB | immediate | A [replication slot](slots.md) that retains more WAL than this is reported. 0 turns the report off.
             check_timeline | boolean | off | immediate lenient | Do not promote a member that is on an older timeline than the cluster. The bootstrap of an asynchronous cluster turns this on, unless it is set.
             primary_start_timeout | integer 0.. s | 300 | immediate lenient | How long a crashed primary may take to restart before a failover. 0 fails over immediately.

@@ -7,6 +7,7 @@ import static io.matriarch.engine.decide.rules.Rule.rule;
 
 import io.matriarch.engine.decide.rules.Ballots;
 import io.matriarch.engine.decide.rules.Check;
+import io.matriarch.engine.decide.rules.CommitHold;
 import io.matriarch.engine.decide.rules.CutOff;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Move;
@@ -53,7 +54,7 @@ final class Leading {
         SWITCH_OVER,
         CHECK_ISOLATION,
         rule(819, "This member is the leader and runs the primary: no action",
-            s -> say(s, "no action. I am (" + s.me().name() + "), the leader with the lock")));
+            s -> CommitHold.watchStandbys(s, say(s, "no action. I am (" + s.me().name() + "), the leader with the lock"))));
     // spotless:on
 
     private Leading() {}

@@ -120,7 +120,7 @@ public final class Observations {
     }
 
     private static Synchrony synchrony(Situation s, Optional<Term> termBefore) {
-        Synchrony synchrony = s.memory().synchrony();
+        Synchrony synchrony = s.memory().synchrony().withPrimarySince(primarySince(s));
         if (hasReplacedMember(s, termBefore)) {
             synchrony = synchrony.withoutMark(s.now());
         }
@@ -134,6 +134,17 @@ public final class Observations {
         return SynchronousRules.isOn(s) && primary(s).isPresent()
                 ? synchrony.look(primary(s).get(), s.localAt())
                 : synchrony;
+    }
+
+    /** A query that fails does not make the primary a new one. */
+    private static OptionalLong primarySince(Situation s) {
+        OptionalLong last = s.memory().synchrony().primarySince();
+        boolean sameRun =
+                last.isPresent()
+                        && s.local().state() == MemberState.RUNNING
+                        && s.local().stateSince() - last.getAsLong() <= 0
+                        && s.local().status().filter(PostgresStatus::inRecovery).isEmpty();
+        return sameRun ? last : s.since(OptionalLong.empty(), primary(s).isPresent());
     }
 
     private static boolean writesWithoutLease(Situation s, Initializing initializing) {

@@ -120,7 +120,8 @@ sealed interface SyncStep {
             Set<String> all = set(published.quorum() == 0 ? published.voters() : List.of());
             all.retainAll(wanted.names());
             all.addAll(confirmed);
-            return state(published, all, 0);
+            // If one of several names is enough, no single standby is known to have every commit.
+            return state(published, wanted.haveAll(all) == all.size() ? all : Set.of(), 0);
         }
         if (confirmed.isEmpty()) {
             return published;

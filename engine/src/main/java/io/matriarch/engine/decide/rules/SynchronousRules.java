@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings.Synchronous;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.StandbyNames;
@@ -129,7 +130,7 @@ public final class SynchronousRules {
     private static StandbyNames wanted(Situation s, List<String> fit, StandbyNames inForce) {
         Synchronous settings = s.settings().synchronous();
         boolean quorum = settings.mode() == SynchronousMode.QUORUM;
-        if (fit.isEmpty() && settings.strict()) {
+        if (fit.isEmpty() && (settings.strict() || inForce.count() > 0 && CommitHold.applies(s))) {
             // Whoever was waited for last has everything, and may lead.
             return inForce.count() > 0 && mayAwaitAbsentStandbys(s)
                     ? inForce
@@ -322,8 +323,8 @@ public final class SynchronousRules {
                                     first,
                                     "resetting synchronous_standby_names before the promotion"));
         }
-        // In strict mode, the very first commit must wait.
-        return first.count() == 0 || local.enforced()
+        // In strict mode, the very first commit must wait, however long the checkpointer is busy.
+        return !s.settings().synchronous().strict() || local.enforced()
                 ? Optional.empty()
                 : Optional.of(
                         Move.say(
@@ -347,9 +348,19 @@ public final class SynchronousRules {
     private static StandbyNames firstNames(Situation s, SyncState set) {
         Synchronous settings = s.settings().synchronous();
         boolean quorum = settings.mode() == SynchronousMode.QUORUM;
-        List<String> standbys = set.voters();
+        List<String> standbys =
+                settings.strict()
+                        ? set.voters()
+                        : CommitHold.expected(s).stream().map(Member::name).toList();
+        if (standbys.isEmpty() && !settings.strict()) {
+            return StandbyNames.OFF;
+        }
         if (standbys.isEmpty() || !mayAwaitAbsentStandbys(s)) {
-            return settings.strict() ? StandbyNames.nobody(quorum) : StandbyNames.OFF;
+            return StandbyNames.nobody(quorum);
+        }
+        if (!settings.strict()) {
+            // The first standby that connects ends the hold, without the daemon or the DCS.
+            return StandbyNames.oneOf(standbys, quorum);
         }
         return quorum
                 ? StandbyNames.any(standbys.size() - set.quorum(), standbys)

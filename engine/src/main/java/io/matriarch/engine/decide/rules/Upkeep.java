@@ -85,7 +85,8 @@ public final class Upkeep {
         // As in Patroni, the tag nosync asks the leader to stop waiting for this standby.
         boolean nosync =
                 s.memory().synchrony().leavingSince().isPresent()
-                        || s.memory().grace().confirmedWal().missing();
+                        || s.memory().grace().confirmedWal().missing()
+                        || CommitHold.isLeavingPrimary(s);
         return new Member(
                 s.me().name(),
                 Optional.of(connUrl),

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param markAfter an observation that began before this time sets no mark
  * @param heard how far each standby has come, and when that last changed or was all there is
  * @param reachability the standbys whose daemons do not respond
+ * @param primarySince when the server was first seen as a primary after a promotion or a start
  */
 public record Synchrony(
         Key key,
@@ -33,7 +34,8 @@ public record Synchrony(
         Optional<Mark> mark,
         OptionalLong markAfter,
         Map<String, Reached> heard,
-        StandbyReachability reachability) {
+        StandbyReachability reachability,
+        OptionalLong primarySince) {
     static final Synchrony START =
             new Synchrony(
                     new Key(false, false, false, Optional.empty()),
@@ -43,7 +45,8 @@ public record Synchrony(
                     Optional.empty(),
                     OptionalLong.empty(),
                     Map.of(),
-                    StandbyReachability.NONE);
+                    StandbyReachability.NONE,
+                    OptionalLong.empty());
 
     /**
      * How writing the sync key goes.
@@ -91,7 +94,8 @@ public record Synchrony(
                 mark(status, at),
                 markAfter,
                 hear(status, at),
-                reachability);
+                reachability,
+                primarySince);
     }
 
     private Optional<Mark> mark(PostgresStatus status, long at) {
@@ -142,7 +146,15 @@ public record Synchrony(
     public Synchrony telling(StandbyNames names, long now) {
         Optional<Asked> told = Optional.of(new Asked(names, now));
         return new Synchrony(
-                key, before, leavingSince, told, Optional.empty(), markAfter, heard, reachability);
+                key,
+                before,
+                leavingSince,
+                told,
+                Optional.empty(),
+                markAfter,
+                heard,
+                reachability,
+                primarySince);
     }
 
     /** A standby has lost what it had confirmed, so the standbys have to confirm again. */
@@ -155,33 +167,65 @@ public record Synchrony(
                 Optional.empty(),
                 OptionalLong.of(now),
                 heard,
-                reachability);
+                reachability,
+                primarySince);
     }
 
     /** The other members have been asked for their status. */
     public Synchrony surveyed(Situation s) {
         return new Synchrony(
-                key, before, leavingSince, asked, mark, markAfter, heard, reachability.after(s));
+                key,
+                before,
+                leavingSince,
+                asked,
+                mark,
+                markAfter,
+                heard,
+                reachability.after(s),
+                primarySince);
+    }
+
+    public Synchrony withPrimarySince(OptionalLong since) {
+        return new Synchrony(
+                key, before, leavingSince, asked, mark, markAfter, heard, reachability, since);
     }
 
     public Synchrony leaving(OptionalLong since) {
-        return new Synchrony(key, before, since, asked, mark, markAfter, heard, reachability);
+        return new Synchrony(
+                key, before, since, asked, mark, markAfter, heard, reachability, primarySince);
     }
 
     /** This member writes itself into the key, and may have to take that back. */
     public Synchrony replacing(Optional<SyncState> old) {
-        return new Synchrony(key, old, leavingSince, asked, mark, markAfter, heard, reachability);
+        return new Synchrony(
+                key, old, leavingSince, asked, mark, markAfter, heard, reachability, primarySince);
     }
 
     /** The server may have acknowledged something: what the key said before does not hold. */
     public Synchrony opened() {
         return new Synchrony(
-                key, Optional.empty(), leavingSince, asked, mark, markAfter, heard, reachability);
+                key,
+                Optional.empty(),
+                leavingSince,
+                asked,
+                mark,
+                markAfter,
+                heard,
+                reachability,
+                primarySince);
     }
 
     private Synchrony with(Key next) {
         return new Synchrony(
-                next, before, leavingSince, asked, mark, markAfter, heard, reachability);
+                next,
+                before,
+                leavingSince,
+                asked,
+                mark,
+                markAfter,
+                heard,
+                reachability,
+                primarySince);
     }
 
     /** This member asks for the lease, because by this key it is fit to lead. */

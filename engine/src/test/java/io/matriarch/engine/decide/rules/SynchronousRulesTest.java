@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
@@ -134,7 +135,8 @@ class SynchronousRulesTest {
                                     Optional.of(mark),
                                     OptionalLong.empty(),
                                     Map.of(),
-                                    StandbyReachability.NONE);
+                                    StandbyReachability.NONE,
+                                    OptionalLong.empty());
                     return leader(true)
                             .published("a", 0)
                             .awaiting(old, "b", 900, "c", 1000)
@@ -211,7 +213,8 @@ class SynchronousRulesTest {
                                 new LeaderMemory.Reached(
                                         new Lsn(900),
                                         Situations.NOW - Duration.ofSeconds(6).toNanos())),
-                        StandbyReachability.NONE);
+                        StandbyReachability.NONE,
+                        OptionalLong.empty());
         Decision decision =
                 leader(true)
                         .published("a", 0, "b")
@@ -238,6 +241,15 @@ class SynchronousRulesTest {
                                 .decide()
                                 .effects())
                 .containsExactly(new Effect.AwaitStandbys(StandbyNames.nobody(true)));
+    }
+
+    /** Either one may have acknowledged a commit alone. */
+    @Test
+    void noStandbyIsListedWhileOneOfSeveralIsEnough() {
+        StandbyNames either = StandbyNames.oneOf(List.of("b", "c"), false);
+
+        assertThat(SyncStep.next("a", sync(0), either, either, Set.of("b")))
+                .isEqualTo(new SyncStep.Rest());
     }
 
     @Test
@@ -365,7 +377,10 @@ class SynchronousRulesTest {
                         .withTerms(it -> it.afterWriting(sync(0)))
                         .withTerms(it -> it.withAnnounced(it.newest()));
         Situations named = chosen.published("a", 0).remembering(written);
-        assertThat(named.decide().effects())
+        assertThat(named.publishing("c", Role.PRIMARY, 1).decide().effects())
+                .as("commits will wait for the healthy standby")
+                .containsExactly(new Effect.AwaitStandbys(StandbyNames.all(List.of("b"))));
+        assertThat(named.silentPeer("b").decide().effects())
                 .containsExactly(new Effect.Start(new PostgresAction.Promote(1)));
         assertThat(named.configured("synchronous_mode_strict", true).decide().effects())
                 .as("in strict mode, commits wait for the former leader")
