@@ -231,6 +231,10 @@ class SynchronousRulesTest {
         Situations alone = leader(true).published("a", 0, "b").awaiting(b);
 
         assertThat(alone.decideAfterAnnouncing().effects())
+                .as("a new primary first waits for its standbys")
+                .hasExactlyElementsOfTypes(Effect.Probe.class);
+        alone.silentPeer("b").silentPeer("c");
+        assertThat(alone.decideAfterAnnouncing().effects())
                 .containsExactly(new Effect.PublishSync(sync(0), KEY));
         assertThat(alone.configured("synchronous_mode_strict", true).decide().effects()).isEmpty();
         assertThat(
