@@ -1,7 +1,11 @@
 package io.matriarch.daemon.http;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import io.matriarch.spi.net.KnownHosts;
+import io.matriarch.spi.net.IpNetwork;
 import io.matriarch.engine.config.RestApiConfig;
-import io.matriarch.engine.config.value.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -14,23 +18,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who may send a request that changes something: first the address, then the client certificate,
- * then the password; all that are configured must hold. Made anew when the configuration changes.
+ * Who may send a protected request: first the address, then the client certificate, then the
+ * password; all that are configured must hold. If none is configured, only the members and this host
+ * may. A change of the configuration replaces this object.
  */
 final class AccessControl {
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
     private static final String CHALLENGE = "Basic realm=\"Patroni\"";
 
     private final RestApiConfig config;
-    private final List<Network> networks;
-    private final Supplier<List<String>> memberUrls;
+    private final List<IpNetwork> networks;
+    private final Supplier<List<String>> memberHosts;
 
     /**
-     * @param memberUrls the API URLs of all known members
+     * @param memberHosts the host names and IP addresses of all known members
      */
-    AccessControl(RestApiConfig config, Supplier<List<String>> memberUrls) {
+    AccessControl(RestApiConfig config, Supplier<List<String>> memberHosts) {
         this.config = config;
-        this.memberUrls = memberUrls;
+        this.memberHosts = memberHosts;
         networks = config.allowlist().stream().flatMap(item -> resolve(item).stream()).toList();
     }
 
@@ -47,23 +52,58 @@ final class AccessControl {
                                         + " needs a REST API with authentication; set restapi.authentication, or use client certificates"));
     }
 
-    /** Whether {@link #refusal} may block for this request. */
-    boolean resolvesNamesFor(Request request) {
-        return config.allowlistIncludeMembers() && !contains(networks, request.peer());
-    }
-
-    /** The refusal, if there is one. Blocks while names of members are looked up. */
-    Optional<Response> refusal(Request request) {
-        return refusal(request, addressMatters() && !addressAllowed(request.peer()));
-    }
-
     /**
-     * The same for a leader that lost the store, and with it perhaps its record: members count only
-     * by the list. Does not block.
+     * The refusal, if there is one. Does not block.
+     *
+     * @param lookup how long the result may wait for the names of members to be resolved
      */
+    CompletableFuture<Optional<Response>> refusal(Request request, Duration lookup) {
+        InetAddress peer = request.peer();
+        if (config.allowlistIncludeMembers() && !contains(networks, peer)) {
+            return isMember(peer, lookup).thenApply(member -> refusal(request, !member));
+        }
+        if (config.allowlist().isEmpty() && !hasCredentials()) {
+            return isMemberOrThisHost(peer, lookup)
+                    .thenApply(known -> known ? Optional.empty() : Optional.of(notAMember(peer)));
+        }
+        return CompletableFuture.completedFuture(refusal(request, isUnlisted(peer)));
+    }
+
+    /** Whether nothing but its address shows that a failsafe request is from a member. */
+    boolean isLeaderCheckedByMembership() {
+        return config.allowlist().isEmpty() && !hasCredentials();
+    }
+
+    /** The refusal of a failsafe request. As in Patroni, members count only by the allowlist. */
     Optional<Response> refusalOfLeader(Request request) {
-        return refusal(
-                request, !config.allowlist().isEmpty() && !contains(networks, request.peer()));
+        return refusal(request, isUnlisted(request.peer()));
+    }
+
+    CompletableFuture<Boolean> isMemberOrThisHost(InetAddress peer, Duration lookup) {
+        return KnownHosts.isThisHost(peer)
+                ? CompletableFuture.completedFuture(true)
+                : isMember(peer, lookup);
+    }
+
+    static Response notAMember(InetAddress peer) {
+        return Response.text(
+                403,
+                "Access is denied: %s is not the address of a member, and this REST API has no password; set restapi.authentication, or list this address and the members in restapi.allowlist"
+                        .formatted(peer.getHostAddress()));
+    }
+
+    private CompletableFuture<Boolean> isMember(InetAddress peer, Duration lookup) {
+        return KnownHosts.contain(memberHosts.get(), peer)
+                .completeOnTimeout(false, lookup.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private boolean hasCredentials() {
+        return config.username().isPresent() || config.verifiesClients();
+    }
+
+    /** A list whose every item is unusable admits no client. */
+    private boolean isUnlisted(InetAddress peer) {
+        return !config.allowlist().isEmpty() && !contains(networks, peer);
     }
 
     private Optional<Response> refusal(Request request, boolean stranger) {
@@ -74,18 +114,6 @@ final class AccessControl {
             return Optional.of(Response.text(403, "client certificate required"));
         }
         return password(request);
-    }
-
-    /** A list whose every item is unusable lets nobody in, not everybody. */
-    private boolean addressMatters() {
-        return !config.allowlist().isEmpty() || config.allowlistIncludeMembers();
-    }
-
-    private boolean addressAllowed(InetAddress peer) {
-        return contains(networks, peer)
-                || config.allowlistIncludeMembers()
-                        && memberUrls.get().stream()
-                                .anyMatch(url -> contains(resolve(host(url)), peer));
     }
 
     private Optional<Response> password(Request request) {
@@ -115,25 +143,16 @@ final class AccessControl {
         return Response.text(401, text).with("WWW-Authenticate", CHALLENGE);
     }
 
-    private static boolean contains(List<Network> networks, InetAddress peer) {
+    private static boolean contains(List<IpNetwork> networks, InetAddress peer) {
         return networks.stream().anyMatch(network -> network.contains(peer));
     }
 
-    private static String host(String url) {
-        try {
-            return HostPort.ofUrl(url, 0).asciiHost();
-        } catch (IllegalArgumentException e) {
-            LOG.debug("ignoring invalid member address {} for the allowlist", url, e);
-            return "";
-        }
-    }
-
-    private static List<Network> resolve(String item) {
+    private static List<IpNetwork> resolve(String item) {
         if (item.isBlank()) {
             return List.of();
         }
         try {
-            return Network.parse(item.trim());
+            return IpNetwork.parse(item.trim());
         } catch (UnknownHostException | IllegalArgumentException e) {
             LOG.warn("ignoring entry \"{}\" of restapi.allowlist: {}", item, e.getMessage());
             return List.of();

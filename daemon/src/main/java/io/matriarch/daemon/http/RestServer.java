@@ -1,13 +1,12 @@
 package io.matriarch.daemon.http;
 
+import java.time.Duration;
 import io.matriarch.daemon.overview.Overview;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.metrics.MemberMetrics;
-import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
-import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.WalTransfer;
@@ -33,6 +32,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestServer implements DcsListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestServer.class);
+
+    /** How long an access check waits for the names of members to be resolved. */
+    private static final Duration LOOKUP = Duration.ofSeconds(5);
 
     /**
      * What the server is made of.
@@ -106,7 +108,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 "metrics",
                 new MetricsEndpoint(parts.freshness(), parts.metrics(), failsafe::isActive));
         routes.open("GET", "failsafe", failsafe::members)
-                .add("POST", "failsafe", ofLeader(failsafe::agree));
+                .add("POST", "failsafe", new FailsafeAccess(() -> access, control, parts.peers(), failsafe::agree));
         routes.open("GET", "explain", explain::explain)
                 .open("GET", "problems", explain::problems)
                 .withDryRun("POST", "explain", explain::rehearse);
@@ -177,7 +179,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
     }
 
     private void use(RestApiConfig next) {
-        access = new AccessControl(next, this::memberUrls);
+        access = new AccessControl(next, () -> new MemberAddresses(control.report()).hosts());
         config = next;
     }
 
@@ -241,22 +243,12 @@ public final class RestServer implements DcsListener, AutoCloseable {
         return server.address();
     }
 
-    /**
-     * Checks access before the body is read. The check takes a worker thread only if it has to
-     * resolve host names, so refused clients do not fill the workers' queue.
-     */
+    /** Checks access before the body is read, so refused clients do not fill the workers' queue. */
     private RequestHandler guarded(Endpoint endpoint) {
         Endpoint onWorker = request -> threads.chain(() -> endpoint.answer(request));
-        return (head, body) -> {
-            AccessControl rules = access;
-            Supplier<CompletionStage<Response>> checked =
-                    () -> unlessRefused(rules.refusal(head), body, onWorker);
-            return rules.resolvesNamesFor(head) ? threads.chain(checked) : checked.get();
-        };
-    }
-
-    private RequestHandler ofLeader(Endpoint endpoint) {
-        return (head, body) -> unlessRefused(access.refusalOfLeader(head), body, endpoint);
+        return (head, body) ->
+                access.refusal(head, LOOKUP)
+                        .thenCompose(refusal -> unlessRefused(refusal, body, onWorker));
     }
 
     private static CompletionStage<Response> unlessRefused(
@@ -264,14 +256,6 @@ public final class RestServer implements DcsListener, AutoCloseable {
         return refusal.isPresent()
                 ? CompletableFuture.completedFuture(refusal.get())
                 : body.readFor(endpoint);
-    }
-
-    private List<String> memberUrls() {
-        return control.report().lastView().map(ClusterView::members).stream()
-                .flatMap(members -> members.values().stream())
-                .map(Member::apiUrl)
-                .flatMap(Optional::stream)
-                .toList();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.matriarch.daemon.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.spi.net.IpNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.http.HttpResponse;
@@ -111,6 +112,6 @@ class AccessTest {
     }
 
     private static boolean contains(String network, String address) throws Exception {
-        return Network.parse(network).get(0).contains(InetAddress.getByName(address));
+        return IpNetwork.parse(network).get(0).contains(InetAddress.getByName(address));
     }
 }

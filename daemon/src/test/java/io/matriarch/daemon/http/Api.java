@@ -1,5 +1,7 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.rest.RequestTarget;
+import java.net.InetAddress;
 import io.matriarch.conformance.memory.MemoryDcsProvider;
 import io.matriarch.conformance.memory.MemoryStore;
 import io.matriarch.daemon.wiring.DecisionLane;
@@ -211,6 +213,24 @@ final class Api implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Status and body of a request with this source address, which is passed to the routes. */
+    String callFrom(String address, String method, String path, String body) throws IOException {
+        Request head =
+                new Request(
+                        method,
+                        RequestTarget.of(path, ""),
+                        Optional.empty(),
+                        Optional.empty(),
+                        InetAddress.getByName(address),
+                        false);
+        Response response =
+                server.routes()
+                        .handle(head, endpoint -> endpoint.answer(head.withBody(body)))
+                        .toCompletableFuture()
+                        .join();
+        return (response.status() + " " + response.body()).trim();
     }
 
     CompletableFuture<String> start(String method, String path, String body) {

@@ -1,6 +1,5 @@
-package io.matriarch.daemon.http;
+package io.matriarch.spi.net;
 
-import io.matriarch.spi.net.HostResolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.List;
  *
  * @param address 4 or 16 bytes; an IPv4 address mapped into IPv6 counts as IPv4
  */
-record Network(InetAddress address, int bits) {
+public record IpNetwork(InetAddress address, int bits) {
     /**
      * Reads an address, a network in CIDR notation or a host name, which may stand for several
      * addresses. Blocks while a name is looked up.
@@ -18,11 +17,11 @@ record Network(InetAddress address, int bits) {
      * @throws UnknownHostException if the name is not known
      * @throws IllegalArgumentException if the number of bits is unusable
      */
-    static List<Network> parse(String text) throws UnknownHostException {
+    public static List<IpNetwork> parse(String text) throws UnknownHostException {
         int slash = text.indexOf('/');
         if (slash < 0) {
             return HostResolver.system().addresses(text).stream()
-                    .map(found -> new Network(found, found.getAddress().length * 8))
+                    .map(found -> new IpNetwork(found, found.getAddress().length * 8))
                     .toList();
         }
         String host = text.substring(0, slash);
@@ -34,10 +33,11 @@ record Network(InetAddress address, int bits) {
         if (own < 0 || own > size) {
             throw new IllegalArgumentException(text + " has an invalid prefix length");
         }
-        return List.of(new Network(address, own));
+        return List.of(new IpNetwork(address, own));
     }
 
-    boolean contains(InetAddress other) {
+    /** Whether the address is in this network. */
+    public boolean contains(InetAddress other) {
         byte[] mine = address.getAddress();
         byte[] theirs = other.getAddress();
         if (mine.length != theirs.length) {
