@@ -50,7 +50,7 @@ final class MemberTables {
 
     private static final String CLIENT =
             """
-            insecure | boolean | off | reload | `matriarchctl` does not verify the certificates of members.
+            insecure | boolean | off | reload | `matriarchctl` does not verify the host names in the certificates of members, and [their CA only to protect credentials](security.md#verification-of-members).
             members | texts | | reload | REST API addresses that `matriarchctl` tries before the DCS. Add `https://` for TLS.
             cacert | file | | reload | CA certificates to verify members with. The default is `restapi.cafile`.
             certfile | file | | reload | Client certificate.
@@ -72,7 +72,7 @@ final class MemberTables {
             cafile | file | | reload | CA certificates to verify client certificates with.
             ciphers | text | | reload | Allowed TLS ciphers, in OpenSSL notation.
             verify_client | word none optional required | none | reload | `optional` requires a client certificate for protected requests, `required` for all requests. Set `cafile` too.
-            allowlist | texts | | reload | Hosts and networks that may send protected requests. The default is all.
+            allowlist | texts | | reload | Hosts and networks that may send protected requests. The default is all if credentials are required, and otherwise the members and loopback.
             allowlist_include_members | boolean | off | reload | Add the members of the cluster to the allowlist. Without `allowlist`, only members are allowed.
             http_extra_headers | mapping | | reload | Extra response headers.
             https_extra_headers | mapping | | reload | Extra response headers with TLS. They override `http_extra_headers`.

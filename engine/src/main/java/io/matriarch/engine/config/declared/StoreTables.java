@@ -104,6 +104,7 @@ final class StoreTables {
             max_timeout | number 0.1.. s | | restart |
             connection_timeout | number 0.1.. s | | restart |
             routes | texts | | restart |
+            allowlist | texts | | restart |
             append_entries_period | number 0.. s | | restart |
             connection_retry_time | number 0.. s | | restart |
             leader_fallback_timeout | number 0.. s | | restart |
