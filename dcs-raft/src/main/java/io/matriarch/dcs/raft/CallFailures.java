@@ -49,7 +49,7 @@ final class CallFailures {
         if (status.getCause() instanceof ConnectTimeoutException) {
             return "connection timed out";
         }
-        if (status.getCode() == Forwarding.FAILED) {
+        if (status.getCode() == Forwarding.FAILED || isDenied(failure)) {
             return status.getDescription();
         }
         return switch (status.getCode()) {
@@ -60,8 +60,17 @@ final class CallFailures {
         };
     }
 
+    /** Whether {@link MemberAccess} has refused the call. */
+    static boolean isDenied(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.PERMISSION_DENIED;
+    }
+
     /** Tells a request that was never sent from one with an unknown outcome. */
     static Answer classify(Address member, Throwable failure) {
+        if (isDenied(failure)) {
+            // Not an error of the configuration: a new member keeps trying until it is admitted.
+            return new Answer.Failed(Failure.NOT_SENT, member + ": " + reason(failure));
+        }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectTimeoutException) {
                 return new Answer.Failed(Failure.NOT_SENT, member + ": " + reason(failure));

@@ -37,6 +37,9 @@ final class ControlService {
     /** Asks the member to create this group. Returns why it refuses, or an empty text. */
     static final MethodDescriptor<String, String> RECOVER = method("Recover");
 
+    /** Asks whether a request is from a member. See {@link MemberAccess#confirm}. */
+    static final MethodDescriptor<String, String> CONFIRM = method("Confirm");
+
     private ControlService() {}
 
     /**
@@ -45,7 +48,8 @@ final class ControlService {
     static ServerServiceDefinition of(
             NewestGroup newest,
             Supplier<Optional<VoterReport>> report,
-            Function<GroupIdentity, Optional<String>> recover) {
+            Function<GroupIdentity, Optional<String>> recover,
+            UnaryOperator<String> confirm) {
         UnaryOperator<String> identify =
                 request -> {
                     Optional<VoterReport> wanted =
@@ -54,6 +58,7 @@ final class ControlService {
                 };
         return ServerServiceDefinition.builder(NAME)
                 .addMethod(IDENTIFY, handler(identify))
+                .addMethod(CONFIRM, handler(confirm))
                 .addMethod(
                         RECOVER, handler(id -> recover.apply(GroupIdentity.parse(id)).orElse("")))
                 .build();

@@ -121,6 +121,7 @@ final class Joining {
 
     private boolean round(List<Address> contacts) throws IOException {
         List<Address> silent = new ArrayList<>();
+        Optional<IOException> denied = Optional.empty();
         boolean established = false;
         for (Address partner : contacts) {
             try {
@@ -132,6 +133,7 @@ final class Joining {
             } catch (IOException e) {
                 LOG.debug("could not ask {} whether the Raft group already exists", partner, e);
                 silent.add(partner);
+                denied = CallFailures.isDenied(e) ? Optional.of(e) : denied;
             }
         }
         if (!wire.group().equals(group)) {
@@ -140,6 +142,13 @@ final class Joining {
         }
         if (established) {
             return join(contacts);
+        }
+        if (denied.isPresent()) {
+            pause = WAITING_PAUSE;
+            tell(
+                    "is not a voter; to make it one, run on a member's host: matriarchctl raft add CLUSTER %s; it was refused by %s"
+                            .formatted(self, denied.get().getMessage()));
+            return false;
         }
         if (MemberFolder.hasLeft(folder) || !group.equals(GroupIdentity.ORIGINAL)) {
             throw new IOException(

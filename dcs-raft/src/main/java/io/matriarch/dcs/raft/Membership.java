@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftPeer;
@@ -88,6 +89,13 @@ final class Membership {
             admissions.put(Group.address(found.key()), Admission.valueOf(found.text()));
         }
         return admissions;
+    }
+
+    /** The admitted addresses in one member's copy of the state, which needs no quorum. */
+    static Stream<Address> admittedIn(RatisMachine machine) {
+        return machine.keysOf(RECORDS).entrySet().stream()
+                .filter(entry -> entry.getValue().equals(Admission.ADMITTED.name()))
+                .map(entry -> Group.address(entry.getKey()));
     }
 
     /**

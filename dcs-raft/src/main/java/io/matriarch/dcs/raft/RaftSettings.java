@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * @param password proves to the others that this one belongs to them
  * @param tls certificates that do the same
  * @param routes where a client in this process reaches a member, if not under its address
+ * @param allowlist who may connect without credentials, besides the members
  */
 record RaftSettings(
         Optional<Address> self,
@@ -43,7 +44,8 @@ record RaftSettings(
         boolean witness,
         Optional<String> password,
         Optional<TlsFiles> tls,
-        Map<Address, Address> routes) {
+        Map<Address, Address> routes,
+        Allowlist allowlist) {
     /** Makes a section open a voter without a member; set by the daemon's witness command. */
     static final String WITNESS = "witness";
 
@@ -93,7 +95,8 @@ record RaftSettings(
                 witness,
                 section.text("password"),
                 tls(section),
-                routes(section));
+                routes(section),
+                Allowlist.of(section.list("allowlist")));
     }
 
     private static Map<Address, Address> routes(Section section) {

@@ -10,6 +10,7 @@ import io.matriarch.dcs.raft.machine.SnapshotCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -109,6 +110,16 @@ final class RatisMachine extends BaseStateMachine {
     /** See {@link Machine#untilExpiry}. */
     synchronized long untilExpiry() {
         return machine.untilExpiry();
+    }
+
+    /** See {@link Machine#keysOf}. */
+    synchronized Map<String, String> keysOf(String path) {
+        return machine.keysOf(path);
+    }
+
+    /** See {@link Machine#memberKeys}. */
+    synchronized Map<String, String> memberKeys() {
+        return machine.memberKeys();
     }
 
     Watchers watchers() {

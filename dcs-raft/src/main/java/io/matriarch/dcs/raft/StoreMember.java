@@ -4,19 +4,25 @@ import io.matriarch.backend.Daemons;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.net.KnownHosts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -49,6 +55,9 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private final GroupMonitor monitor;
     private final PeerProbes probes;
 
+    /** Empty if clients need credentials. */
+    private final Optional<MemberAccess> access;
+
     /** The group that the running server belongs to, or wants to join. */
     private volatile GroupIdentity group = GroupIdentity.ORIGINAL;
 
@@ -57,13 +66,24 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private boolean broken;
     private boolean closed;
 
-    private StoreMember(RaftSettings settings, Optional<GrpcTlsConfig> security, Wire wire) {
+    private StoreMember(
+            RaftSettings settings,
+            Optional<GrpcTlsConfig> security,
+            Wire wire,
+            Predicate<InetAddress> isThisHost) {
         this.settings = settings;
         this.self = settings.self().orElseThrow();
         this.folder = settings.dataDir().resolve(Group.id(self).toString());
         this.security = security;
         this.newest = wire.newest();
         this.wire = wire;
+        Path hosts = folder.resolveSibling(folder.getFileName() + ".members");
+        this.access =
+                security.isPresent()
+                        ? Optional.empty()
+                        : Optional.of(
+                                new MemberAccess(
+                                        settings, wire, new MemberHosts(hosts), isThisHost));
         this.monitor = new GroupMonitor(settings, wire);
         this.probes = new PeerProbes(wire, settings.electionMin());
         this.ticks = new TickProposer(new LocalProposal(self, this::server, () -> group));
@@ -78,15 +98,29 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
      * @throws DcsException.Misconfigured if it can neither listen nor write
      */
     static StoreMember open(RaftSettings settings, Optional<GrpcTlsConfig> security, Wire wire) {
+        return open(settings, security, wire, KnownHosts::isThisHost);
+    }
+
+    /**
+     * @param isThisHost whether a source address belongs to this host
+     */
+    static StoreMember open(
+            RaftSettings settings,
+            Optional<GrpcTlsConfig> security,
+            Wire wire,
+            Predicate<InetAddress> isThisHost) {
         // A library must not end the process because a port is taken.
         ExitUtils.disableSystemExit();
-        StoreMember member = new StoreMember(settings, security, wire);
+        StoreMember member = new StoreMember(settings, security, wire, isThisHost);
         MemberPreflight.check(settings, member.folder);
         if (security.isEmpty()) {
             LOG.warn(
-                    "embedded Raft has no authentication: anyone who can connect to {} can change"
-                            + " the cluster state; set raft.password or configure certificates",
+                    "embedded Raft has no authentication: any user on a member's host can connect to"
+                            + " {} and change the cluster state; set raft.password or configure"
+                            + " certificates",
                     settings.bind());
+        } else if (!settings.allowlist().equals(Allowlist.of(List.of()))) {
+            LOG.warn("raft.allowlist has no effect with a password or certificates; remove it");
         }
         member.thread.start();
         member.ticks.start();
@@ -165,19 +199,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         Parameters parameters = new Parameters();
         security.ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters,
-                (services, types) ->
-                        services.addService(
-                                        ControlService.of(
-                                                newest, this::report, this::requestRecovery))
-                                .intercept(new Forwarding.ServerSide(wire, this::otherLeader))
-                                .intercept(
-                                        new FormerLeaderInterceptor(
-                                                () -> division().map(RaftServer.Division::getInfo),
-                                                settings.electionMax()))
-                                .intercept(new AppendReplyInterceptor(this::division))
-                                .intercept(
-                                        new VoteInterceptor(this::voter, settings.electionMin())));
+                parameters, (services, types) -> withOwnServices(services));
         GrpcResolver.install();
         RaftServer.Builder builder = RaftServer.newBuilder();
         if (known) {
@@ -201,6 +223,21 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         }
         server.start();
         return Optional.of(server);
+    }
+
+    /** The interceptor that is added last runs first. */
+    private NettyServerBuilder withOwnServices(NettyServerBuilder services) {
+        UnaryOperator<String> confirm = request -> access.map(it -> it.confirm(request)).orElse("");
+        services.addService(ControlService.of(newest, this::report, this::requestRecovery, confirm))
+                .intercept(new Forwarding.ServerSide(wire, this::otherLeader))
+                .intercept(
+                        new FormerLeaderInterceptor(
+                                () -> division().map(RaftServer.Division::getInfo),
+                                settings.electionMax()))
+                .intercept(new AppendReplyInterceptor(this::division))
+                .intercept(new VoteInterceptor(this::voter, settings.electionMin()));
+        access.ifPresent(services::intercept);
+        return services;
     }
 
     private RaftServer.Division voter() {
@@ -252,6 +289,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             Optional<RaftServer.Division> member = division();
             Duration pause = LOOK;
             if (member.isPresent()) {
+                access.ifPresent(it -> it.update(member.get()));
                 probes.run(member.get(), monitor.updateContacts(member.get()));
                 pause = handover.check(member.get(), LOOK);
             }

@@ -30,9 +30,11 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
@@ -107,6 +109,7 @@ final class Wire implements AutoCloseable {
     private final Map<Address, Address> routes;
     private final Map<Address, MemberConnection> connections = new HashMap<>();
     private volatile List<RaftPeerProto> leaderPeers = List.of();
+    private volatile Optional<String> token = Optional.empty();
     private boolean closed;
 
     Wire(Optional<GrpcTlsConfig> security, Map<Address, Address> routes) {
@@ -124,6 +127,11 @@ final class Wire implements AutoCloseable {
         this.forwardedAdmin = new AdminCalls(this, newest, true);
         this.routes = routes;
         this.tls = security.map(GrpcUtil::buildSslContextForClient);
+    }
+
+    /** New connections identify the voter in this process with this token. */
+    void sendToken(String own) {
+        token = Optional.of(own);
     }
 
     AdminCalls admin() {
@@ -218,6 +226,12 @@ final class Wire implements AutoCloseable {
                         // Otherwise gRPC sends a ping with each response, to tune the window.
                         .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                         .maxInboundMessageSize(LARGEST_MESSAGE);
+        token.ifPresent(
+                own -> {
+                    Metadata headers = new Metadata();
+                    headers.put(MemberAccess.TOKEN, own);
+                    builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+                });
         if (routes.containsKey(member)) {
             // Its certificate names the member, not the way to it.
             builder.overrideAuthority(member.toString());

@@ -14,7 +14,8 @@ public final class KnownHosts {
     /** Whether it is a loopback address, or an address of one of this host's interfaces. */
     public static boolean isThisHost(InetAddress address) {
         try {
-            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException e) {
             // The interfaces cannot be listed, so only the configured addresses count.
             return false;
@@ -27,7 +28,8 @@ public final class KnownHosts {
      * @param hosts names and IP addresses
      * @return completes at the first match, or when all lookups have ended. It never fails
      */
-    public static CompletableFuture<Boolean> contain(Collection<String> hosts, InetAddress address) {
+    public static CompletableFuture<Boolean> contain(
+            Collection<String> hosts, InetAddress address) {
         CompletableFuture<Boolean> literal = matches(hosts, address, true);
         return literal.join() ? literal : matches(hosts, address, false);
     }

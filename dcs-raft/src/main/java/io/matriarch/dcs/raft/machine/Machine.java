@@ -67,6 +67,26 @@ public final class Machine {
         return values;
     }
 
+    /** The values of all keys in one scope. */
+    public Map<String, String> keysOf(String path) {
+        ScopeState scope = scopes.getOrDefault(path, new ScopeState());
+        return scope.values(List.copyOf(scope.items.keySet()));
+    }
+
+    /** The values of the member keys in all scopes, by their whole paths. */
+    public Map<String, String> memberKeys() {
+        Map<String, String> values = new TreeMap<>();
+        scopes.forEach(
+                (path, scope) ->
+                        scope.items.forEach(
+                                (key, item) -> {
+                                    if (key.startsWith(ScopeState.MEMBERS)) {
+                                        values.put(path + "/" + key, item.text());
+                                    }
+                                }));
+        return values;
+    }
+
     /**
      * Applies the next entry.
      *
