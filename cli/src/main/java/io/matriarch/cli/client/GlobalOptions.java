@@ -38,7 +38,8 @@ public final class GlobalOptions {
 
     @Option(
             names = {"-k", "--insecure"},
-            description = "Do not verify the TLS certificates of the REST API.")
+            description =
+                    "Do not verify the host names in TLS certificates. A configured CA still protects the password.")
     private boolean insecure;
 
     @Option(names = "--debug", description = "Print a stack trace for errors.")

@@ -8,10 +8,12 @@ import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.config.CtlConfig;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -265,6 +267,56 @@ class TlsTest {
         assertThatThrownBy(() -> new Api(settings.config()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("contains an encrypted key; set keyfile_password");
+    }
+
+    @Test
+    void thePasswordIsNotSentToAServerOfAnotherCa() throws Exception {
+        Certificates certificates = Certificates.in(dir);
+        try (Api api = withPassword(certificates)) {
+            api.put("config", "{\"postgresql\": {\"pre_promote\": \"fence\"}}").seen();
+            CtlConfig otherCa = login("client.pem");
+            for (RestClient client :
+                    List.of(RestClient.ofMember(otherCa), operatorClient(otherCa))) {
+                assertThatThrownBy(() -> client.post(url(api), "/reload", "", BUDGET))
+                        .hasMessageEndingWith("not issued by a trusted CA; check ctl.cacert");
+                // An election needs only GET requests. Without the password, they are masked.
+                assertThat(client.get(url(api), "/patroni", BUDGET).status()).isEqualTo(200);
+                assertThat(client.get(url(api), "/config", BUDGET).body()).contains("<hidden>");
+            }
+            assertThat(api.member.asked).isEmpty();
+        }
+    }
+
+    @Test
+    void aMemberAcceptsACertificateOfTheCaThatNamesAnotherHostOrHasExpired() throws Exception {
+        Certificates certificates = Certificates.in(dir);
+        certificates.issue("server", "server", "DNS:elsewhere");
+        // Valid only in the second in which it is issued.
+        certificates.openssl(
+                "x509 -req -in server.csr -CA ca.pem -CAkey ca.key -days 0 -extfile server.ext -out server.pem");
+        Thread.sleep(1100);
+        try (Api api = withPassword(certificates)) {
+            RestClient member = RestClient.ofMember(login("ca.pem"));
+            assertThat(member.post(url(api), "/reload", "", BUDGET).status()).isEqualTo(202);
+        }
+    }
+
+    private static Api withPassword(Certificates certificates) throws IOException {
+        Api.Settings settings = certificates.settings();
+        settings.username = Optional.of("admin");
+        settings.password = Optional.of("pw");
+        return new Api(settings.config());
+    }
+
+    private CtlConfig login(String caFile) {
+        return new CtlConfig(
+                true,
+                Optional.of(dir.resolve(caFile).toString()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of("admin"),
+                Optional.of("pw"));
     }
 
     private static String url(Api api) {

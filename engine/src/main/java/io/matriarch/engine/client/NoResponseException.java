@@ -40,6 +40,12 @@ public final class NoResponseException extends Exception {
                 && mayHaveArrived(cause);
     }
 
+    /** Whether the server's certificate is not from a trusted CA, so nothing was sent. */
+    static boolean isUntrustedServer(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(CertPathBuilderException.class::isInstance);
+    }
+
     private static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException ? failure.getCause() : failure;
     }
@@ -52,8 +58,7 @@ public final class NoResponseException extends Exception {
                 || cause.getCause() instanceof UnresolvedAddressException) {
             return "could not resolve the host name";
         }
-        if (Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
-                .anyMatch(CertPathBuilderException.class::isInstance)) {
+        if (isUntrustedServer(cause)) {
             return "its certificate was not issued by a trusted CA; check ctl.cacert";
         }
         return cause instanceof ConnectException

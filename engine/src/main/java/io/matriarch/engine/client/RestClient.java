@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +39,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP client for the REST API of members. Safe for use by any thread. It needs no closing,
@@ -54,6 +56,9 @@ public final class RestClient implements MemberApi {
     /** The server name for a request whose URL has the host name, or that verifies none. */
     private static final String ANY = "";
 
+    /** The server name for a request without the password to a server that is not trusted. */
+    private static final String UNTRUSTED = "*";
+
     private final ThreadPoolExecutor executor = executor();
     private final CtlConfig config;
     private final boolean operator;
@@ -61,6 +66,9 @@ public final class RestClient implements MemberApi {
 
     /** By the name that the certificate of a server must have if it is called by IP address. */
     private final Map<String, HttpClient> tlsClients = new ConcurrentHashMap<>();
+
+    /** The servers that have been logged as not trusted. */
+    private final Set<ApiAddress> untrusted = ConcurrentHashMap.newKeySet();
 
     private HttpClient plain;
 
@@ -95,8 +103,8 @@ public final class RestClient implements MemberApi {
     }
 
     /**
-     * A client for the daemon. With a client certificate it verifies the server's chain, but never
-     * the host name.
+     * A client for the daemon. It sends the password only to a server whose certificate is from the
+     * configured CA, and never verifies the host name.
      *
      * <p>A server can close an idle connection just as a request is sent on it. This client then
      * sends the request once more, so it is only for requests that are safe to repeat.
@@ -191,12 +199,11 @@ public final class RestClient implements MemberApi {
         long millis = Math.max(1, timeout.toMillis());
         request.timeout(Duration.ofMillis(millis));
         Exchange exchange = new Exchange();
-        Function<URI, HttpRequest> build = uri -> request.uri(uri).build();
-        return begin(to, path, exchange, build)
+        return attempt(to, path, exchange, request, false)
                 .exceptionallyCompose(
                         failure ->
-                                !operator && exchange.wasDropped(failure)
-                                        ? begin(to, path, exchange, build)
+                                continuesWithoutPassword(to, request, failure)
+                                        ? attempt(to, path, exchange, request, true)
                                         : CompletableFuture.failedFuture(failure))
                 .orTimeout(millis, TimeUnit.MILLISECONDS)
                 .handle(
@@ -209,6 +216,52 @@ public final class RestClient implements MemberApi {
                             throw new CompletionException(
                                     NoResponseException.of(to, exchange.cause(failure), timeout));
                         });
+    }
+
+    private CompletableFuture<HttpResponse<String>> attempt(
+            ApiAddress to,
+            String path,
+            Exchange exchange,
+            HttpRequest.Builder request,
+            boolean anonymous) {
+        Function<URI, HttpRequest> build =
+                uri ->
+                        HttpRequest.newBuilder(
+                                        request.uri(uri).build(),
+                                        (name, value) ->
+                                                !anonymous
+                                                        || !name.equalsIgnoreCase("Authorization"))
+                                .build();
+        return begin(to, path, exchange, build, anonymous)
+                .exceptionallyCompose(
+                        failure ->
+                                !operator && exchange.wasDropped(failure)
+                                        ? begin(to, path, exchange, build, anonymous)
+                                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /**
+     * The CA can be one for client certificates only. That must not prevent an election, whose GET
+     * requests need no password.
+     */
+    private boolean continuesWithoutPassword(
+            ApiAddress to, HttpRequest.Builder request, Throwable failure) {
+        if (!isInsecure()
+                || !TlsContexts.verifiesOnlyForPassword(config)
+                || !NoResponseException.isUntrustedServer(failure)) {
+            return false;
+        }
+        if (!operator && untrusted.add(to)) {
+            LoggerFactory.getLogger(RestClient.class)
+                    .warn(
+                            "the certificate of {} was not issued by a CA in \"{}\", so the REST API"
+                                    + " password is not sent there; failover works, but failsafe mode"
+                                    + " and the members' checks do not; set ctl.cacert to the CA of the"
+                                    + " members' certificates, and reload",
+                            to,
+                            config.caCert().orElseThrow());
+        }
+        return request.build().method().equals("GET");
     }
 
     /** A request that can be cancelled before and after it is sent. */
@@ -251,7 +304,11 @@ public final class RestClient implements MemberApi {
     }
 
     private CompletableFuture<HttpResponse<String>> begin(
-            ApiAddress to, String path, Exchange exchange, Function<URI, HttpRequest> request) {
+            ApiAddress to,
+            String path,
+            Exchange exchange,
+            Function<URI, HttpRequest> request,
+            boolean anonymous) {
         int maxResponseBytes = operator ? MAX_RESPONSE_BYTES : InputLimits.MAX_BYTES;
         HttpResponse.BodyHandler<String> text =
                 response -> {
@@ -264,13 +321,15 @@ public final class RestClient implements MemberApi {
         // The daemon waits neither for DNS nor for TLS to be set up.
         if (HostResolver.isAddress(host) && (!isTls(to) || tlsClients.containsKey(ANY))) {
             return exchange.begin(
-                    () -> clientOf(to, true).sendAsync(request.apply(to.named(path)), text));
+                    () ->
+                            clientOf(to, true, anonymous)
+                                    .sendAsync(request.apply(to.named(path)), text));
         }
         return exchange.resolve(host)
                 .thenComposeAsync(
                         found -> {
                             Optional<InetAddress> address = addressToUse(to, found);
-                            HttpClient client = clientOf(to, address.isEmpty());
+                            HttpClient client = clientOf(to, address.isEmpty(), anonymous);
                             URI uri =
                                     address.map(it -> to.at(it, path))
                                             .orElseGet(() -> to.named(path));
@@ -293,7 +352,10 @@ public final class RestClient implements MemberApi {
         return Optional.of(found.addresses().get(0));
     }
 
-    private HttpClient clientOf(ApiAddress to, boolean byName) {
+    private HttpClient clientOf(ApiAddress to, boolean byName, boolean anonymous) {
+        if (anonymous) {
+            return tlsClient(UNTRUSTED);
+        }
         return isTls(to)
                 ? tlsClient(isInsecure() || byName ? ANY : to.place().asciiHost())
                 : plainClient();
@@ -311,9 +373,11 @@ public final class RestClient implements MemberApi {
     }
 
     private SSLContext tlsContext(String serverName) {
-        return serverName.equals(ANY)
-                ? TlsContexts.client(config, isInsecure())
-                : TlsContexts.clientOf(config, serverName);
+        return switch (serverName) {
+            case ANY -> TlsContexts.client(config, isInsecure());
+            case UNTRUSTED -> TlsContexts.anonymous();
+            default -> TlsContexts.clientOf(config, serverName);
+        };
     }
 
     private boolean isInsecure() {

@@ -48,7 +48,8 @@ public final class TlsContexts {
     /**
      * For calls to REST servers.
      *
-     * @param insecure servers are not verified; with a client certificate only their name is not
+     * @param insecure the host name is not verified. The chain is, if there is a client
+     *     certificate, or a CA and a password to protect
      */
     public static SSLContext client(CtlConfig config, boolean insecure) {
         KeyManager[] keys = clientKeys(config);
@@ -57,11 +58,26 @@ public final class TlsContexts {
         if (!insecure) {
             return context(keys, authorities.orElse(null));
         }
-        if (keys == null) {
-            return context(null, new TrustManager[] {new NoName(Optional.empty())});
-        }
-        X509TrustManager chain = (X509TrustManager) authorities.orElseGet(() -> trust(null))[0];
-        return context(keys, new TrustManager[] {new NoName(Optional.of(chain))});
+        Optional<X509TrustManager> chain =
+                keys != null
+                        ? Optional.of(
+                                (X509TrustManager) authorities.orElseGet(() -> trust(null))[0])
+                        : authorities
+                                .filter(any -> verifiesOnlyForPassword(config))
+                                .map(managers -> new IssuerCheck((X509TrustManager) managers[0]));
+        return context(keys, new TrustManager[] {new NoName(chain)});
+    }
+
+    /** Whether an insecure {@link #client} verifies servers only because it sends a password. */
+    public static boolean verifiesOnlyForPassword(CtlConfig config) {
+        return config.certFile().isEmpty()
+                && config.caCert().isPresent()
+                && config.username().isPresent();
+    }
+
+    /** For calls that send no credentials. Servers are not verified. */
+    public static SSLContext anonymous() {
+        return context(null, new TrustManager[] {new NoName(Optional.empty())});
     }
 
     /**
