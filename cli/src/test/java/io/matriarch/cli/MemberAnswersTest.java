@@ -53,6 +53,26 @@ class MemberAnswersTest {
     }
 
     @Test
+    void showConfigNeverPrintsAMaskedConfiguration() {
+        ctl.key("config", "{\"postgresql\": {\"pre_promote\": \"fence\"}}");
+        ctl.answers(SNAPSHOT, 200, told("/service/demo", true).replace("fence", "<hidden>"));
+        assertThat(ctl.run("", "show-config").out()).contains("pre_promote: fence");
+        silence();
+        CtlRun.Result refused = ctl.run("", "show-config");
+        assertThat(refused.out()).isEmpty();
+        assertThat(refused.err()).contains("hides its commands", "ctl.authentication");
+        assertThat(ctl.run("", "list", "-f", "json").out()).contains("pg1");
+    }
+
+    @Test
+    void editConfigStoresNoMaskedValue() {
+        CtlRun.Result result =
+                ctl.run("", "edit-config", "-p", "archive_command=<hidden>", "--force");
+        assertThat(result.err()).contains("archive_command: \"<hidden>\" stands for a value");
+        assertThat(ctl.stored("config").orElseThrow()).doesNotContain("<hidden>");
+    }
+
+    @Test
     void aMemberOfAnotherClusterIsNotHeeded() {
         ctl.answers(SNAPSHOT, 200, told("/service/other", true));
         ctl.member("pg4", 15434, "\"state\":\"running\"");

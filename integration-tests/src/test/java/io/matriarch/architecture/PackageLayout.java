@@ -46,7 +46,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "engine.config",
                             "declared value . schema guc dynamic load",
                             """
-                            BootstrapConfig ConfigChange ConfigCheck ConfigException ConfigLoader
+                            BootstrapConfig ConfigChange ConfigCheck ConfigException ConfigLoader ConfigMask
                             ConfigText Credentials CtlConfig Declarations DnsCache DynamicConfig EffectiveConfig LockTableSize EncodedText
                             GucNumber HostPort IpLiteral LocalConfig LogConfig LogFormat NearMiss Places
                             PlugIns PostgresConfig PostgresParameters PostgresSettings Problem

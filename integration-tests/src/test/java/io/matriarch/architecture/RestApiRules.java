@@ -17,9 +17,12 @@ final class RestApiRules {
     private static final String TEXT_READERS =
             "ClusterConnections|FailoverFlow|PeerProbe|ProcedureApi|ReinitCommand|Overview";
 
-    /** They parse a request body, a DCS key, a query result or the output of pgBackRest. */
+    /**
+     * They parse a request body, a DCS key, a query result, the output of pgBackRest, or a response
+     * to mask.
+     */
     private static final String OTHER_JSON =
-            "RequestBody|RestoreService|ClusterPicture|SilentStore|QueryResult|DocumentPrinter|RepositoryListing";
+            "RequestBody|MaskedEndpoint|PublicView|RestoreService|ClusterPicture|SilentStore|QueryResult|DocumentPrinter|RepositoryListing";
 
     private RestApiRules() {}
 

@@ -105,12 +105,46 @@ public final class CtlSession implements AutoCloseable {
         }
     }
 
-    /** As it is in the store at this moment, from where that is known soonest. */
+    /**
+     * As it is in the store at this moment, from where that is known soonest. The commands in the
+     * dynamic configuration are masked if neither a member nor the DCS shows them to this client.
+     */
     public ClusterPicture current() {
-        return members.ask()
-                .filter(MemberSnapshots.Told::isFresh)
-                .map(told -> new ClusterPicture(cluster, told.view()))
-                .orElseGet(this::picture);
+        return current(false);
+    }
+
+    /** Like {@link #current}, but fails instead of returning a masked configuration. */
+    public ClusterPicture currentInFull() {
+        return current(true);
+    }
+
+    private ClusterPicture current(boolean inFull) {
+        Optional<MemberSnapshots.Told> told = members.ask().filter(MemberSnapshots.Told::isFresh);
+        if (told.isEmpty()) {
+            return picture();
+        }
+        if (!told.get().isMasked()) {
+            return pictureOf(told.get());
+        }
+        try {
+            return picture();
+        } catch (CtlError | ConfigException | DcsException e) {
+            if (inFull) {
+                throw new CtlError(hiddenBy(told.get().address()), e);
+            }
+            return pictureOf(told.get());
+        }
+    }
+
+    /** The error for a configuration that this member has masked. */
+    static String hiddenBy(String member) {
+        return "Could not read the whole dynamic configuration: "
+                + member
+                + " hides its commands from this client; check ctl.authentication and restapi.allowlist, or run matriarchctl on a member's host";
+    }
+
+    private ClusterPicture pictureOf(MemberSnapshots.Told told) {
+        return new ClusterPicture(cluster, told.view());
     }
 
     /**
@@ -140,7 +174,11 @@ public final class CtlSession implements AutoCloseable {
 
     /** The same; a program that reads the output would take an old picture for the truth. */
     public Look look(Console console, Format format) {
-        return format.isBox() ? look(console) : new Look(current(), Verdict.DONE);
+        if (format.isBox()) {
+            return look(console);
+        }
+        Optional<MemberSnapshots.Told> told = members.ask().filter(MemberSnapshots.Told::isFresh);
+        return new Look(told.map(this::pictureOf).orElseGet(this::picture), Verdict.DONE);
     }
 
     /**

@@ -8,8 +8,10 @@ import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.dynamic.ConfigMask;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Term;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.ErrorText;
@@ -66,6 +68,12 @@ public final class MemberSnapshots {
     record Told(String address, SnapshotDocument document) {
         boolean isFresh() {
             return document.fresh();
+        }
+
+        /** Whether the member has hidden a value from this client. */
+        boolean isMasked() {
+            return document.entries().values().stream()
+                    .anyMatch(text -> String.valueOf(text).contains(ConfigMask.HIDDEN));
         }
 
         Snapshot snapshot() {
@@ -146,11 +154,32 @@ public final class MemberSnapshots {
             }
             return answer.read(SnapshotDocument.class)
                     .filter(document -> document.path().equals(path))
-                    .map(document -> new Told(address, document));
+                    .map(document -> new Told(address, document))
+                    .map(this::withPasswordIfMasked);
         } catch (NoResponseException | IllegalArgumentException | CtlError e) {
             // Out of reach, or of a kind that has no such answer: the store is asked instead.
             failures.put(address, ErrorText.of(e));
             return Optional.empty();
+        }
+    }
+
+    /**
+     * Without TLS, the first request has no password. Its response has shown that the server is a
+     * member of this cluster.
+     */
+    private Told withPasswordIfMasked(Told told) {
+        String address = told.address();
+        if (!told.isMasked() || !address.startsWith("http://")) {
+            return told;
+        }
+        try {
+            return api.get(Member.answeringAt(address, Optional.of(address)), "/snapshot", PATIENCE)
+                    .read(SnapshotDocument.class)
+                    .map(document -> new Told(address, document))
+                    .orElse(told);
+        } catch (NoResponseException | IllegalArgumentException | CtlError e) {
+            // A command that needs the hidden values reads the DCS.
+            return told;
         }
     }
 

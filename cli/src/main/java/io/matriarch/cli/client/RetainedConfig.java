@@ -4,6 +4,7 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
+import io.matriarch.engine.config.dynamic.ConfigMask;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Member;
 import java.util.Comparator;
@@ -21,7 +22,8 @@ public record RetainedConfig(String member, Map<String, Object> document) {
     /**
      * Empty if the config key exists, or if no member that responds has a configuration.
      *
-     * @throws CtlError if the members disagree, because one of them has missed a change
+     * @throws CtlError if the members disagree, because one of them has missed a change, or if one
+     *     of them hides a value
      */
     public static Optional<RetainedConfig> of(ClusterPicture picture, MemberApi api) {
         if (picture.view().configVersion().isPresent()) {
@@ -33,6 +35,9 @@ public record RetainedConfig(String member, Map<String, Object> document) {
                         .toList();
         Optional<RetainedConfig> first = all.stream().findFirst();
         for (RetainedConfig other : all) {
+            if (!ConfigMask.hiddenPaths(other.document).isEmpty()) {
+                throw new CtlError(CtlSession.hiddenBy(other.member));
+            }
             if (other.isPaused() == first.get().isPaused()
                     && !other.document.equals(first.get().document)) {
                 throw new CtlError(

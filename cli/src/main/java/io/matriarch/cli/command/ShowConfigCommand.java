@@ -18,7 +18,7 @@ final class ShowConfigCommand extends CtlCommand {
     @Override
     Verdict act() {
         try (CtlSession session = open(cluster.name())) {
-            ClusterPicture picture = session.current();
+            ClusterPicture picture = session.currentInFull();
             Optional<RetainedConfig> retained = RetainedConfig.of(picture, session.api());
             retained.ifPresent(config -> console().warn(surroundings().clock(), config.notice()));
             retained.map(RetainedConfig::document)

@@ -7,6 +7,7 @@ import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.config.dynamic.ConfigMask;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,8 @@ public final class AppliedConfig {
             RestResponse answer =
                     session.api().get(member, "/config?applied=true", MemberApi.SHORT);
             return answer.status() != 200
-                    || !MaintenanceRunCodec.without(answer.json()).equals(wanted);
+                    || !ConfigMask.restored(wanted, MaintenanceRunCodec.without(answer.json()))
+                            .equals(wanted);
         } catch (NoResponseException | IllegalArgumentException e) {
             return true;
         }

@@ -46,6 +46,40 @@ class MemberSnapshotsTest {
         assertThat(member.requests).isEqualTo(3);
     }
 
+    @Test
+    void repeatsAMaskedRequestWithThePassword() {
+        MemberSnapshots snapshots =
+                new MemberSnapshots(new MaskingMember(), PATH, List.of("http://node1:8008"));
+
+        assertThat(snapshots.ask().orElseThrow().view().config())
+                .contains(Map.of("command", "fence"));
+    }
+
+    /** Only a request to a member has the password, not one to an address without TLS. */
+    private static final class MaskingMember implements MemberApi {
+        @Override
+        public RestResponse get(String url, String path, Duration limit) {
+            return snapshot("<hidden>");
+        }
+
+        @Override
+        public RestResponse send(
+                Member member,
+                String method,
+                String path,
+                Optional<Map<String, Object>> body,
+                Duration limit) {
+            assertThat(member.apiUrl()).contains("http://node1:8008");
+            return snapshot("fence");
+        }
+
+        private static RestResponse snapshot(String command) {
+            Map<String, Object> keys = Map.of("config", "{\"command\": \"" + command + "\"}");
+            return new RestResponse(
+                    200, DocumentCodec.text(new SnapshotDocument(PATH, true, 0, keys)));
+        }
+    }
+
     /** Its first requests time out. */
     private static final class SlowMember implements MemberApi {
         private final int timeouts;

@@ -1,26 +1,26 @@
 package io.matriarch.daemon.http;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.matriarch.spi.net.KnownHosts;
-import io.matriarch.spi.net.IpNetwork;
 import io.matriarch.engine.config.RestApiConfig;
+import io.matriarch.spi.net.IpNetwork;
+import io.matriarch.spi.net.KnownHosts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Who may send a protected request: first the address, then the client certificate, then the
- * password; all that are configured must hold. If none is configured, only the members and this host
- * may. A change of the configuration replaces this object.
+ * password; all that are configured must hold. If none is configured, only the members and this
+ * host may. A change of the configuration replaces this object.
  */
 final class AccessControl {
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);

@@ -6,6 +6,7 @@ import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.dynamic.ConfigChange;
+import io.matriarch.engine.config.dynamic.ConfigMask;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.port.LocalState;
@@ -145,7 +146,8 @@ final class ClusterEndpoints {
         }
         Map<String, Object> before = current.get();
         Map<String, Object> after =
-                MaintenanceRunCodec.keepingRun(before, DynamicConfig.patch(before, patch));
+                MaintenanceRunCodec.keepingRun(
+                        before, ConfigMask.restored(before, DynamicConfig.patch(before, patch)));
         if (after.equals(before) && view.config().isPresent()) {
             return stored(after);
         }
@@ -172,7 +174,8 @@ final class ClusterEndpoints {
     private Response put(Map<String, Object> replacement, boolean forced) {
         ClusterView view = store.read();
         Map<String, Object> before = view.config().orElse(Map.of());
-        Map<String, Object> document = MaintenanceRunCodec.keepingRun(before, replacement);
+        Map<String, Object> document =
+                MaintenanceRunCodec.keepingRun(before, ConfigMask.restored(before, replacement));
         if (before.equals(document)) {
             return stored(document);
         }
@@ -181,10 +184,14 @@ final class ClusterEndpoints {
             return refusal.get();
         }
         // An unconditional write could bring back a maintenance run that has just ended.
-        boolean hasRun = MaintenanceRunCodec.read(view).isPresent();
-        Guard guard = hasRun ? Guard.version(view.configVersion().orElseThrow()) : Guard.any();
+        // The same holds for a value that was restored in place of its mask.
+        boolean keepsValues =
+                MaintenanceRunCodec.read(view).isPresent()
+                        || view.config().isPresent()
+                                && !ConfigMask.hiddenPaths(replacement).isEmpty();
+        Guard guard = keepsValues ? Guard.version(view.configVersion().orElseThrow()) : Guard.any();
         if (!store.config(document, guard).isApplied()) {
-            return Response.page(hasRun ? 409 : 502);
+            return Response.page(keepsValues ? 409 : 502);
         }
         control.wake();
         return stored(document);
@@ -200,13 +207,13 @@ final class ClusterEndpoints {
         RequestBody body = RequestBody.required(request);
         return body.refusal().isPresent()
                 ? CompletableFuture.completedFuture(body.refusal().get())
-                : threads.answer(
-                        () ->
-                                refusal(
-                                                store.read().config().orElse(Map.of()),
-                                                body.object(),
-                                                forced(request))
-                                        .orElseGet(() -> Response.json(200, List.of())));
+                : threads.answer(() -> check(body.object(), forced(request)));
+    }
+
+    private Response check(Map<String, Object> document, boolean forced) {
+        Map<String, Object> before = store.read().config().orElse(Map.of());
+        return refusal(before, ConfigMask.restored(before, document), forced)
+                .orElseGet(() -> Response.json(200, List.of()));
     }
 
     /**

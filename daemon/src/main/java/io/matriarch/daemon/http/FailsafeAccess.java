@@ -2,8 +2,8 @@ package io.matriarch.daemon.http;
 
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.port.MemberControl;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,12 +13,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Checks access to {@code POST /failsafe}. A refusal stops the primary, and the leader's request can
- * come from an address that no member knows, for example through NAT. In an API without
+ * Checks access to {@code POST /failsafe}. A refusal stops the primary, and the leader's request
+ * can come from an address that no member knows, for example through NAT. In an API without
  * credentials, such a request is therefore confirmed at the leader's published address.
  */
 record FailsafeAccess(
-        Supplier<AccessControl> access, MemberControl control, PeerQuestion peers, Endpoint endpoint)
+        Supplier<AccessControl> access,
+        MemberControl control,
+        PeerQuestion peers,
+        Endpoint endpoint)
         implements RequestHandler {
     /** Together less than the two seconds for which the leader waits. */
     private static final Duration LOOKUP = Duration.ofMillis(600);

@@ -1,6 +1,7 @@
 package io.matriarch.daemon.http;
 
 import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.engine.model.ApplicationName;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Member;
@@ -8,7 +9,6 @@ import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresStatus;
-import io.matriarch.engine.model.ApplicationName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +42,9 @@ record MemberAddresses(MemberReport report) {
 
     /** The member of this name, if the address of its REST API is known. */
     Optional<Member> named(String name) {
-        return members().filter(it -> it.name().equals(name) && it.apiUrl().isPresent()).findFirst();
+        return members()
+                .filter(it -> it.name().equals(name) && it.apiUrl().isPresent())
+                .findFirst();
     }
 
     private Stream<Member> members() {

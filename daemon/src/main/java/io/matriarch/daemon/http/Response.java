@@ -63,6 +63,14 @@ record Response(
         return ErrorPage.of(status);
     }
 
+    boolean isJson() {
+        return contentType.equals(Optional.of("application/json"));
+    }
+
+    Response withBody(String text) {
+        return new Response(status, contentType, text, headers, extraHeaders);
+    }
+
     Response with(String header, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(header, value);

@@ -1,14 +1,15 @@
 package io.matriarch.daemon.http;
 
-import java.time.Duration;
 import io.matriarch.daemon.overview.Overview;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.RestApiConfig;
+import io.matriarch.engine.config.dynamic.ConfigMask;
 import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.rest.PublicView;
 import io.matriarch.engine.rest.WalTransfer;
 import io.matriarch.engine.tls.TlsContexts;
 import io.matriarch.spi.DcsListener;
@@ -17,12 +18,15 @@ import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +39,12 @@ public final class RestServer implements DcsListener, AutoCloseable {
 
     /** How long an access check waits for the names of members to be resolved. */
     private static final Duration LOOKUP = Duration.ofSeconds(5);
+
+    /** The same for an open route, which sends the masked document after that time. */
+    private static final Duration READ_LOOKUP = Duration.ofMillis(600);
+
+    /** The same for the member status, on which elections wait. */
+    private static final Duration STATUS_LOOKUP = Duration.ofMillis(50);
 
     /**
      * What the server is made of.
@@ -101,24 +111,30 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 new MemberEndpoints(control, parts.checks(), parts.reload(), parts.clock());
         SwitchoverEndpoints switchover = new SwitchoverEndpoints(parts, threads, changes);
         ExplainEndpoints explain = new ExplainEndpoints(parts, threads);
-        routes = new Routes(status::health, this::guarded);
+        routes = new Routes(masked(status::health, PublicView::of, Duration.ZERO), this::guarded);
         addStatus(routes, status);
         routes.open(
                 "GET",
                 "metrics",
                 new MetricsEndpoint(parts.freshness(), parts.metrics(), failsafe::isActive));
         routes.open("GET", "failsafe", failsafe::members)
-                .add("POST", "failsafe", new FailsafeAccess(() -> access, control, parts.peers(), failsafe::agree));
-        routes.open("GET", "explain", explain::explain)
-                .open("GET", "problems", explain::problems)
+                .add(
+                        "POST",
+                        "failsafe",
+                        new FailsafeAccess(() -> access, control, parts.peers(), failsafe::agree));
+        routes.open("GET", "explain", masked(explain::explain))
+                .open("GET", "problems", masked(explain::problems))
                 .withDryRun("POST", "explain", explain::rehearse);
         overview = new Overview(control, parts.client(), parts.ticker(), parts.clock());
         StatusPage page = new StatusPage(overview, status::status, () -> config);
-        routes.open("GET", "ui", page::file).open("GET", "overview", page::overview);
+        routes.open("GET", "ui", page::file).open("GET", "overview", masked(page::overview));
         SnapshotEndpoint entries = new SnapshotEndpoint(control, store, parts.ticker(), threads);
-        routes.open("GET", "snapshot", entries::snapshot)
-                .open("GET", "cluster", cluster::cluster)
-                .open("GET", "config", cluster::config)
+        routes.open(
+                        "GET",
+                        "snapshot",
+                        masked(entries::snapshot, PublicView::ofSnapshot, READ_LOOKUP))
+                .open("GET", "cluster", masked(cluster::cluster))
+                .open("GET", "config", masked(cluster::config, ConfigMask::masked, READ_LOOKUP))
                 .guarded("PATCH", "config", cluster::patchConfig)
                 .guarded("PUT", "config", cluster::putConfig)
                 .withDryRun("POST", "config-check", cluster::checkConfig)
@@ -154,8 +170,9 @@ public final class RestServer implements DcsListener, AutoCloseable {
         return status.duplicateAddress();
     }
 
-    private static void addStatus(Routes routes, StatusEndpoints status) {
-        routes.open("GET", "patroni", status::status).open("GET", "history", status::history);
+    private void addStatus(Routes routes, StatusEndpoints status) {
+        routes.open("GET", "patroni", masked(status::status, PublicView::of, STATUS_LOOKUP))
+                .open("GET", "history", status::history);
         // The peer answers HEAD and OPTIONS of these two with 503; nobody can rely on that.
         for (String method : List.of("GET", "HEAD", "OPTIONS")) {
             routes.open(method, "liveness", status::liveness)
@@ -241,6 +258,18 @@ public final class RestServer implements DcsListener, AutoCloseable {
     /** Where it listens; with port 0 configured, the port that was found. */
     public InetSocketAddress address() {
         return server.address();
+    }
+
+    private Endpoint masked(Endpoint endpoint) {
+        return masked(endpoint, PublicView::of, READ_LOOKUP);
+    }
+
+    private Endpoint masked(
+            Endpoint endpoint, UnaryOperator<Map<String, Object>> mask, Duration lookup) {
+        return new MaskedEndpoint(
+                endpoint,
+                mask,
+                request -> access.refusal(request, lookup).thenApply(Optional::isEmpty));
     }
 
     /** Checks access before the body is read, so refused clients do not fill the workers' queue. */

@@ -1,7 +1,5 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.rest.RequestTarget;
-import java.net.InetAddress;
 import io.matriarch.conformance.memory.MemoryDcsProvider;
 import io.matriarch.conformance.memory.MemoryStore;
 import io.matriarch.daemon.wiring.DecisionLane;
@@ -15,6 +13,7 @@ import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.rest.RequestTarget;
 import io.matriarch.engine.rest.WalTransfer;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
@@ -24,6 +23,7 @@ import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

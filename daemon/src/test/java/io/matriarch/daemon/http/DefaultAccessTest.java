@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Tags;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

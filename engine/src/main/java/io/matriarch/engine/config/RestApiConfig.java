@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param username basic auth for unsafe requests, with {@code password}
  * @param certFile PEM; present = TLS
  * @param verifyClient {@code none}, {@code optional} or {@code required}
- * @param allowlist networks and hosts that may send unsafe requests; if it is empty, all
- *     that have the credentials, or the members if there are no credentials
+ * @param allowlist networks and hosts that may send unsafe requests; if it is empty, all that have
+ *     the credentials, or the members if there are no credentials
  * @param extraHeaders added to full answers (https ones already merged in when TLS is on)
  * @param mostUnaccepted connections that wait to be accepted
  * @param storeThreads requests that may wait for the store at the same time

@@ -63,7 +63,9 @@ function card(problem, now) {
         element("span", `since ${moment(problem.since, now)} (${age(problem.since, now)})`),
         element("code", problem.code),
       ),
-      problem.evidence && element("pre.evidence", problem.evidence),
+      problem.evidence === "<hidden>"
+        ? element("p.details", "The evidence can contain secrets. To see it, run matriarchctl explain.")
+        : problem.evidence && element("pre.evidence", problem.evidence),
     ),
     element(
       "div.remedy",

@@ -34,7 +34,19 @@ public final class ConfigChange {
                                         .filter(name -> !known.contains(name))
                                         .findFirst()
                                         .map(ConfigChange::unwritable))
+                .or(() -> masked(before, after))
                 .or(() -> unstorable(after));
+    }
+
+    private static Optional<String> masked(Map<String, Object> before, Map<String, Object> after) {
+        List<String> stored = ConfigMask.hiddenPaths(before);
+        return ConfigMask.hiddenPaths(after).stream()
+                .filter(path -> !stored.contains(path))
+                .findFirst()
+                .map(
+                        path ->
+                                "%s: \"%s\" stands for a value that the REST API has not shown; read the configuration with the REST API's credentials, and repeat the change"
+                                        .formatted(path, ConfigMask.HIDDEN));
     }
 
     /** Members could not read the document back, or JSON cannot represent one of its numbers. */
