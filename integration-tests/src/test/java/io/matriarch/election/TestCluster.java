@@ -98,6 +98,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
     /** Writes the files of such a cluster, but starts no member. */
     void prepareGenerated() throws LabException, IOException {
         prepare(Lab.prepareWithTls(LabPlan.Product.MATRIARCH, Product.home()));
+        nodes.forEach(node -> node.logIn("admin", lab.password()));
     }
 
     /** Starts the members of a prepared cluster, and returns the primary once it is healthy. */

@@ -120,6 +120,7 @@ public final class UpgradeLab implements AfterEachCallback {
         Files.writeString(tool, Files.readString(tool).replace("ctl:\n", "ctl:\n" + CREDENTIALS));
         shell("mkdir node1-space");
         for (Node node : cluster.nodes()) {
+            node.logIn("admin", "secret");
             cluster.lab()
                     .house(
                             node.name(),
