@@ -6,7 +6,9 @@ info:
   description: |
     Health checks, status and administration for one member of a PostgreSQL cluster. The API is compatible with Patroni 4.1.
 
-    Requests that change something need the password and the client certificate if the member is configured to require them. Clients should ignore fields that they do not know.
+    Requests that change something need the password and the client certificate if the member is configured to require them. A member without credentials and without an allowlist accepts them only from members and loopback.
+
+    GET requests need no password. A client that may not change anything gets the text `<hidden>` in place of commands, error texts and most evidence; security.md lists them. Clients should ignore fields that they do not know.
 servers:
   - url: '{scheme}://{address}'
     variables:
@@ -481,6 +483,7 @@ paths:
       operationId: getConfig
       tags: [configuration]
       summary: Get the dynamic configuration.
+      description: Without the credentials, each value that can hold a secret is `<hidden>`. In the body of PATCH and PUT, that text keeps the stored value.
       parameters:
         - name: applied
           in: query
@@ -1091,7 +1094,7 @@ components:
       description: The user name or password is missing or wrong.
       content: {text/html: {schema: {type: string}}}
     Forbidden:
-      description: The client's address is not in the allowlist, or a client certificate is required.
+      description: The client's address is not in the allowlist, a client certificate is required, or the API has no credentials and the client is not a member.
       content: {text/html: {schema: {type: string}}}
     LengthRequired:
       description: The request has no body.
@@ -1409,7 +1412,7 @@ components:
         path: {type: string, description: The path of the cluster's keys., examples: [/service/demo]}
         fresh: {type: boolean, description: False if the DCS did not respond and the keys come from an earlier read.}
         age: {type: integer, description: Seconds since that read.}
-        entries: {type: object, additionalProperties: {type: string}, description: The value of each key as text.}
+        entries: {type: object, additionalProperties: {type: string}, description: 'The value of each key as text, masked without the credentials.'}
 
     Config: {type: object, additionalProperties: true, description: The dynamic configuration. settings.md lists its keys.}
 
@@ -1440,7 +1443,7 @@ components:
         member: {type: string, description: The affected member. Absent for a problem of the whole cluster.}
         since: {type: string, format: date-time}
         summary: {type: string}
-        evidence: {type: string, description: 'The error of PostgreSQL or the DCS, or a measurement.'}
+        evidence: {type: string, description: 'The error of PostgreSQL or the DCS, or a measurement. Without the credentials, only a measurement is shown, and other evidence is `<hidden>`.'}
         remedy: {type: string}
         command: {type: string, description: A shell command that ends the problem.}
 
