@@ -64,10 +64,12 @@ public final class PublicView {
     /** Of any other document, except the dynamic configuration. */
     public static Map<String, Object> of(Map<?, ?> document) {
         Map<String, Object> shown = Json.keyed(document);
-        if (isDiscardedCommits(document) && document.get("steps") instanceof List<?> steps) {
+        if (isDiscardedCommits(document)) {
             // Only the first line has no table names.
-            shown.put("steps", steps.stream().limit(1).toList());
-            shown.put("because", String.valueOf(document.get("because")).split("; ")[0]);
+            shown.computeIfPresent("because", (key, lines) -> lines.toString().split("; ")[0]);
+            if (document.get("steps") instanceof List<?> steps) {
+                shown.put("steps", steps.stream().limit(1).toList());
+            }
         }
         shown.replaceAll((key, value) -> field(document, key, value));
         return shown;
