@@ -23,6 +23,7 @@ import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class MemberAccessTest {
     }
 
     @Test
+    @Tag("long")
     void admitsTheAllowlist() {
         start(first, List.of(), Map.of("allowlist", "127.0.0.0/31"));
         write(30);
@@ -92,6 +94,7 @@ class MemberAccessTest {
     }
 
     @Test
+    @Tag("long")
     void admitsAMemberThatWasStoppedForLongerThanItsKeyLives() {
         String key = "{\"api_url\": \"https://127.0.0.1:8008/patroni\"}";
         new MemberHosts(directory.resolve(Group.id(first) + ".members"))
@@ -102,6 +105,7 @@ class MemberAccessTest {
     }
 
     @Test
+    @Tag("long")
     void votersThatConnectFromOtherAddressesFormAGroup() {
         start(first, List.of(second), Map.of());
         start(second, List.of(first), Map.of());
