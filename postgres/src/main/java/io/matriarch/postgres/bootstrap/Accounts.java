@@ -4,7 +4,6 @@ import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.postgres.conf.ConfigFiles;
-import io.matriarch.postgres.conf.SingleUserSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.rewind.RewindPrivileges;
@@ -13,9 +12,7 @@ import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.StoredPassword;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,29 +31,16 @@ import org.slf4j.LoggerFactory;
 final class Accounts {
     private static final Logger log = LoggerFactory.getLogger(Accounts.class);
 
-    /** A server that crashed is recovered by it first. */
-    private static final Duration LIMIT = Duration.ofDays(7);
-
-    /** Passwords stay out of its log, and errors can be told in any language. */
-    private static final String QUIET =
-            " -c log_statement=none -c log_min_duration_statement=-1"
-                    + " -c log_min_error_statement=panic -c lc_messages=C"
-                    + " -c pg_stat_statements.track_utility=off -c pgaudit.log=none";
-
-    /** The server's own configuration must not make the statements fail. */
-    private static final String UNRESTRICTED =
-            " -c default_transaction_read_only=off -c statement_timeout=0 -c lock_timeout=0";
-
     /** How single-user mode shows a value. */
     private static final Pattern VALUE = Pattern.compile("(?m)^\\s*1: (\\w+) = \"([^\"]*)\"");
 
     private final Supplier<Installation> installation;
-    private final PostmasterTracker tracker;
+    private final SingleUserSession session;
     private final ConfigFiles files;
 
     Accounts(Supplier<Installation> installation, PostmasterTracker tracker, ConfigFiles files) {
         this.installation = installation;
-        this.tracker = tracker;
+        this.session = new SingleUserSession(installation, tracker);
         this.files = files;
     }
 
@@ -117,13 +101,13 @@ final class Accounts {
             throws IOException {
         PostgresConfig config = installation.get().config();
         if (existing == Existing.KEPT && !files.existing().trustsRemoteClients()) {
-            Commands.Result asked = run(questions(config), file, cancellation);
+            Commands.Result asked = session.run(questions(config), file, cancellation);
             Optional<String> objection = failure(asked).or(() -> objection(config, answers(asked)));
             if (objection.isPresent()) {
                 return objection;
             }
         }
-        Optional<String> failure = failure(run(statements(config, existing), file, cancellation));
+        Optional<String> failure = failure(session.run(statements(config, existing), file, cancellation));
         if (failure.isEmpty()) {
             log.info(
                     "the roles in postgresql.authentication are set up in {}",
@@ -133,15 +117,13 @@ final class Accounts {
     }
 
     private Optional<String> failure(Commands.Result result) {
-        Optional<String> error =
-                result.output().lines().filter(l -> l.matches(".*(ERROR|FATAL): .*")).findFirst();
-        return error.isEmpty() && result.ok()
-                ? Optional.empty()
-                : Optional.of(
-                        "could not set up the roles of postgresql.authentication in "
-                                + installation.get().dataPath()
-                                + ": "
-                                + error.orElse(result.lastLine()));
+        return SingleUserSession.error(result)
+                .map(
+                        error ->
+                                "could not set up the roles of postgresql.authentication in "
+                                        + installation.get().dataPath()
+                                        + ": "
+                                        + error);
     }
 
     private static Map<String, String> answers(Commands.Result asked) {
@@ -151,37 +133,6 @@ final class Accounts {
             stored.put(value.group(1), value.group(2));
         }
         return stored;
-    }
-
-    private Commands.Result run(List<String> statements, Path file, Cancellation cancellation)
-            throws IOException {
-        Map<String, String> environment = new HashMap<>(tracker.staleOwner());
-        environment.put("LC_ALL", "C");
-        Path script =
-                installation.get().dataPath().resolve("matriarch.accounts." + System.nanoTime());
-        List<String> words =
-                new ArrayList<>(
-                        List.of(
-                                "/bin/sh",
-                                "-c",
-                                // The passwords are gone whenever it is killed.
-                                "exec <\"$1\" && rm -f \"$1\" && shift && exec \"$0\" --single \"$@\""
-                                        + QUIET
-                                        + UNRESTRICTED
-                                        + " postgres",
-                                installation.get().tool("postgres"),
-                                script.toString(),
-                                "-D",
-                                installation.get().config().dataDir(),
-                                "--config-file=" + file));
-        SingleUserSettings.of(installation.get(), file)
-                .forEach((name, value) -> words.add("--" + name + "=" + value));
-        installation.get().files().writePrivate(script, String.join("\n", statements) + "\n");
-        try {
-            return installation.get().commands().run(words, environment, LIMIT, cancellation);
-        } finally {
-            Files.deleteIfExists(script);
-        }
     }
 
     /** One a line; the column of each is the section of its account. */

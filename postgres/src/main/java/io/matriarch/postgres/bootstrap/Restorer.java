@@ -56,6 +56,8 @@ final class Restorer {
             lifecycle.report(ServerLifecycle.Event.BOOTSTRAP_RECOVERY_BEGUN);
             server.recover(archive, cancellation);
         }
+        new CopiedSubscriptions(new SingleUserSession(installation, tracker))
+                .disable(files.configured(), cancellation);
         Optional<String> missing =
                 new Accounts(installation, tracker, files)
                         .make(Accounts.Existing.RENEWED, files.configured(), cancellation);
