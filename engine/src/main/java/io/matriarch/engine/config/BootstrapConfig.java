@@ -66,8 +66,8 @@ public record BootstrapConfig(
         return written instanceof List<?> parts ? parts : Stream.ofNullable(written).toList();
     }
 
-    /** Whether the recovery goes as the custom method itself has set it up. */
-    public boolean keepsRecovery() {
-        return Words.on(methodSection.get(KEEP));
+    /** Whether the recovery goes as the custom method itself has set it up; empty if not set. */
+    public Optional<Boolean> keepsRecovery() {
+        return Optional.ofNullable(methodSection.get(KEEP)).map(Words::on);
     }
 }

@@ -43,7 +43,7 @@ class BootstrapConfigTest {
                                 + " restore_command: cp /a/%f %p, recovery_target: }");
 
         assertThat(config.custom()).isTrue();
-        assertThat(config.keepsRecovery()).isFalse();
+        assertThat(config.keepsRecovery()).isEmpty();
         assertThat(config.recoveryConf())
                 .containsExactly(
                         Map.entry("recovery_target_time", "2026-01-31 10:00:00"),
@@ -70,7 +70,7 @@ class BootstrapConfigTest {
     void aYesIsWrittenInManyWays(String written, boolean kept) throws IOException {
         String method = "command: x, keep_existing_recovery_conf: '" + written + "'";
 
-        assertThat(read(method).keepsRecovery()).isEqualTo(kept);
+        assertThat(read(method).keepsRecovery()).contains(kept);
     }
 
     @Test

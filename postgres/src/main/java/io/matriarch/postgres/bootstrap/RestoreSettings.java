@@ -1,5 +1,6 @@
 package io.matriarch.postgres.bootstrap;
 
+import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.postgres.conf.Recovery;
@@ -110,20 +111,29 @@ final class RestoreSettings {
      *
      * @return empty if the copy is to recover from its own WAL alone
      */
-    Optional<Recovery> read(BootstrapConfig config) throws IOException {
-        Map<String, String> wanted = new TreeMap<>();
-        if (!config.recoveryConf().isEmpty()) {
-            wanted.putAll(config.recoveryConf());
-        } else if (!installation.get().directory().recoveryConfigured()) {
-            return Optional.empty();
-        } else if (config.keepsRecovery()) {
-            wanted.putAll(left());
+    Optional<Recovery> read(BootstrapConfig config) throws IOException, BootstrapFailure {
+        Optional<Map<String, String>> ofCommand = ofCommand(config);
+        Map<String, String> wanted = new TreeMap<>(config.recoveryConf());
+        if (!wanted.isEmpty()) {
+            Optional<String> dropped = ofCommand.flatMap(RestoreSettings::target);
+            if (dropped.isPresent() && target(wanted).isEmpty()) {
+                throw new BootstrapFailure(
+                        "the command of bootstrap.%s has set %s, but recovery_conf overrides the"
+                                        .formatted(config.method(), dropped.get())
+                                + " command's settings and has no target; add the target to"
+                                + " recovery_conf, or set keep_existing_recovery_conf: false to"
+                                + " replay the whole archive");
+            }
+        } else if (ofCommand.isPresent()) {
+            wanted.putAll(ofCommand.get());
         } else {
-            log.warn(
-                    "ignoring the recovery.signal or standby.signal that the bootstrap command"
-                            + " created: recovery uses only the WAL in the backup, not the archive; to"
-                            + " use the command's recovery settings, set keep_existing_recovery_conf:"
-                            + " true");
+            if (installation.get().directory().recoveryConfigured()) {
+                log.warn(
+                        "ignoring the recovery.signal or standby.signal that the bootstrap command"
+                                + " created: recovery uses only the WAL in the backup, not the archive; to"
+                                + " use the command's recovery settings, set keep_existing_recovery_conf:"
+                                + " true");
+            }
             return Optional.empty();
         }
         wanted.keySet().removeIf(name -> !TARGETS.contains(name) && !OTHERS.contains(name));
@@ -137,6 +147,29 @@ final class RestoreSettings {
             wanted.put("recovery_prefetch", "off");
         }
         return Optional.of(Recovery.fromArchive(wanted));
+    }
+
+    /**
+     * The recovery that the command has set up, unless it is to be ignored. Every backup of a
+     * standby has a standby.signal, so by default that file counts only together with a target.
+     */
+    private Optional<Map<String, String>> ofCommand(BootstrapConfig config) throws IOException {
+        DataDirectory directory = installation.get().directory();
+        if (!directory.recoveryConfigured() || !config.keepsRecovery().orElse(true)) {
+            return Optional.empty();
+        }
+        Map<String, String> left = left();
+        boolean readsArchive =
+                !directory.standbyConfigured() && !left.getOrDefault(COMMAND, "").isEmpty();
+        return config.keepsRecovery().orElse(readsArchive || target(left).isPresent())
+                ? Optional.of(left)
+                : Optional.empty();
+    }
+
+    private static Optional<String> target(Map<String, String> settings) {
+        return TARGETS.stream()
+                .filter(name -> !settings.getOrDefault(name, "").isEmpty())
+                .findFirst();
     }
 
     private Map<String, String> left() throws IOException {

@@ -2,7 +2,11 @@ package io.matriarch.postgres.bootstrap;
 
 import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.SocketTimeoutException;
+import java.net.ServerSocket;
+import java.net.InetAddress;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionPort;
@@ -96,29 +100,75 @@ public class RestoreTest {
         }
     }
 
-    @Test
-    void whatTheToolHasSetUpIsKept() throws Exception {
+    /** A tool that sets up the recovery to the restore point, as pgBackRest and Barman do. */
+    private Map<String, Object> tool(Node node, String signal, String keep) throws IOException {
+        Path settings = base.resolve("settings");
+        Files.writeString(
+                settings,
+                "restore_command = '%s'\nrecovery_target_lsn = '%s'\n"
+                        .formatted(backup.restoreCommand(), backup.restorePoint()));
+        Map<String, Object> method = new LinkedHashMap<>(Map.of("no_params", true));
+        method.put(
+                "command",
+                "sh -c 'cp -a %s $0 && cat %s >>$0/postgresql.auto.conf && touch $0/%s' %s"
+                        .formatted(backup.whole(), settings, signal, node.data()));
+        if (keep != null) {
+            method.put("keep_existing_recovery_conf", keep);
+        }
+        return method;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"recovery.signal, yes", "recovery.signal,", "standby.signal,"})
+    void whatTheToolHasSetUpIsKept(String signal, String keep) throws Exception {
         try (Node a = new Node(base, "a")) {
-            Path settings = base.resolve("settings");
-            Files.writeString(
-                    settings,
-                    "restore_command = '%s'\nrecovery_target_lsn = '%s'\n"
-                            .formatted(backup.restoreCommand(), backup.restorePoint()));
-            String tool =
-                    "sh -c 'cp -a %s $0 && cat %s >>$0/postgresql.auto.conf && touch $0/recovery.signal' %s"
-                            .formatted(backup.whole(), settings, a.data());
-            a.method =
-                    Map.of(
-                            "command",
-                            tool,
-                            "no_params",
-                            true,
-                            "keep_existing_recovery_conf",
-                            "yes");
+            a.method = tool(a, signal, keep);
             a.mustRun(new PostgresAction.Bootstrap());
 
             isRestored(a);
             assertThat(a.data().resolve("postgresql.auto.conf")).content().doesNotContain("cp ");
+        }
+    }
+
+    @Test
+    void theToolsTargetIsIgnoredOnlyOnRequest() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.method = tool(a, "recovery.signal", null);
+            a.method.put("recovery_conf", Map.of("restore_command", backup.restoreCommand()));
+            assertThat(a.run(new PostgresAction.Bootstrap()).toString())
+                    .contains("has set recovery_target_lsn", "keep_existing_recovery_conf: false");
+
+            a.method = tool(a, "recovery.signal", "false");
+            a.mustRun(new PostgresAction.Bootstrap());
+            assertThat(a.sql(ROWS)).isEqualTo("1");
+        }
+    }
+
+    /** The copy would take changes from the publisher that the original cluster then never gets. */
+    @Test
+    void aCopyNeverConnectsToThePublisherOfTheOriginal() throws Exception {
+        try (ServerSocket publisher = new ServerSocket(0, 9, InetAddress.getByName("127.0.0.1"));
+                Node original = new Node(base, "original");
+                Node a = new Node(base, "a")) {
+            original.parameters.put("max_logical_replication_workers", "0");
+            reopen(original);
+            original.mustRun(new PostgresAction.Bootstrap());
+            original.sql(
+                    "CREATE SUBSCRIPTION \"My feed\" CONNECTION 'host=127.0.0.1 port=%d' PUBLICATION p WITH (connect = false)"
+                            .formatted(publisher.getLocalPort()));
+            original.sql("ALTER SUBSCRIPTION \"My feed\" ENABLE");
+            original.sql("CHECKPOINT");
+            a.method = Map.of("command", copying(original.data(), a), "no_params", true);
+            original.ports().fencing().fence(StopMode.IMMEDIATE, Duration.ofSeconds(5), () -> {});
+            eventually().until(() -> !original.observe().postmasterAlive());
+            publisher.setSoTimeout(300);
+
+            a.mustRun(new PostgresAction.Bootstrap());
+
+            assertThat(a.sql("SHOW max_logical_replication_workers")).isNotEqualTo("0");
+            assertThatThrownBy(publisher::accept).isInstanceOf(SocketTimeoutException.class);
+            assertThat(a.sql("SELECT count(*) FROM pg_subscription WHERE NOT subenabled"))
+                    .isEqualTo("1");
         }
     }
 
