@@ -113,6 +113,9 @@ class EndOfArchiveTest {
         lab.loseAllNodes();
         lab.members.shell("mv backup/wal/" + last + " late");
         lab.startEmptyMembers();
+        cluster.await(
+                "the refusal to bootstrap",
+                () -> !node.logLines("because restore.command may have backups").isEmpty());
         lab.restore("--to-end").succeed();
         lab.members.shell("mv late backup/wal/" + last);
 

@@ -323,7 +323,7 @@ class RestoreFailuresTest {
         assertThat(lab.archive(node)).startsWith("00000002");
         node.kill();
         lab.members.shell(
-                "rm -r node1 node1-wal node1-space/*; answer='demo\\nYes I am aware\\nnode1' matriarchctl remove demo");
+                "rm -r node1 node1-wal node1-space/*; touch node1.bootstrap; answer='demo\\nYes I am aware\\nnode1' matriarchctl remove demo");
         node.editConfiguration("archive_mode: 'on'", "archive_mode: 'off'");
         node.start();
         lab.members.awaitSettled();

@@ -92,6 +92,9 @@ final class RestoreLab implements AfterEachCallback {
         }
         List<String> recipe = recipeForAnotherTool();
         members.script("restore-backup", recipe.get(1));
+        if (tool == LabBackupTool.COMMAND) {
+            members.shell("touch node1.bootstrap");
+        }
         String section =
                 tool == LabBackupTool.COMMAND
                         ? recipe.get(0)
@@ -158,9 +161,6 @@ final class RestoreLab implements AfterEachCallback {
         members.shell(
                 "rm -rf node? node?-wal node?-space node?.members node?.restore node?.bin_dir; answer='demo\\nYes I am aware\\n%s' matriarchctl remove demo"
                         .formatted(leader.name()));
-        if (tool == LabBackupTool.COMMAND) {
-            cluster.node("node1").editConfiguration("\nbootstrap:", "\nunused:");
-        }
     }
 
     void startEmptyMembers() throws Exception {

@@ -123,6 +123,7 @@ public final class RestoreBenchmark implements Callable<Integer> {
         lab.startStoreOnly();
         Path tool = lab.directory().resolve("ctl.yml");
         Files.writeString(tool, Files.readString(tool).replace("ctl:\n", "ctl:\n" + CREDENTIALS));
+        Files.createFile(lab.directory().resolve(lab.members().get(0).name() + ".bootstrap"));
         for (LabMember member : lab.members()) {
             Path file = lab.directory().resolve(member.name() + ".yml");
             Files.writeString(

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.restore;
 
+import java.util.List;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Role;
@@ -17,8 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Keeps a member from bootstrapping an empty cluster while the repository has backups of the real
- * one.
+ * Keeps a member from bootstrapping an empty cluster while the repository may have backups of the
+ * real one.
  */
 public final class BackupGuard {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
@@ -60,22 +61,28 @@ public final class BackupGuard {
         return tool.flatMap(any -> objection);
     }
 
+    /**
+     * @param labels empty if the tool cannot list its backups
+     */
+    private Optional<String> objectionFor(Optional<List<String>> labels) {
+        if (labels.filter(List::isEmpty).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "%s (to restore them, run: matriarchctl restore %s --to-end --promote)"
+                        .formatted(
+                                labels.isPresent()
+                                        ? "the repository has backups"
+                                        : "restore.command may have backups, which it cannot list",
+                                installation.get().setup().scope()));
+    }
+
     private void check(RestoreConfig tool) {
         try {
-            objection =
-                    BackupTool.of(
-                                    tool,
-                                    ProgramRunner.ofRestore(
-                                            installation,
-                                            UUID.randomUUID().toString(),
-                                            new Cancellation()))
-                            .labels()
-                            .filter(labels -> !labels.isEmpty())
-                            .map(
-                                    any ->
-                                            "the repository has backups (to restore them, run: matriarchctl restore "
-                                                    + installation.get().setup().scope()
-                                                    + " --to-end --promote)");
+            ProgramRunner programs =
+                    ProgramRunner.ofRestore(
+                            installation, UUID.randomUUID().toString(), new Cancellation());
+            objection = objectionFor(BackupTool.of(tool, programs).labels());
         } catch (IOException | IllegalArgumentException e) {
             objection =
                     Optional.of(
