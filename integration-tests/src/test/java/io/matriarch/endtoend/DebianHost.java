@@ -171,8 +171,13 @@ final class DebianHost implements AutoCloseable {
         run("pg_ctlcluster --skip-systemctl-redirect " + version + " main start");
     }
 
+    /** As a purge of the package does it. */
+    String dropCluster() throws Exception {
+        return run("pg_dropcluster --stop " + version + " main 2>&1 || true");
+    }
+
     void stopCluster() throws Exception {
-        run("pg_ctlcluster --skip-systemctl-redirect -m fast " + version + " main stop");
+        run("/usr/lib/postgresql/" + version + "/bin/pg_ctl stop -m fast -D " + data());
     }
 
     /** As the superuser, over the socket, as on every such machine. */

@@ -71,6 +71,10 @@ final class DebianMachines implements Course.Opening, AutoCloseable {
         for (DebianHost host : hosts.values()) {
             assertThat(host.run("grep -v '^#' " + host.configuration() + "/start.conf").strip())
                     .isEqualTo("manual");
+            await("the end of the package's registration")
+                    .atMost(Course.PATIENCE)
+                    .until(() -> host.run("pg_lsclusters --no-header").isBlank());
+            assertThat(host.dropCluster()).contains("specified cluster does not exist");
         }
         steps.saw("copied", "the other members have filled their empty directories and stream");
     }
@@ -118,6 +122,7 @@ final class DebianMachines implements Course.Opening, AutoCloseable {
         assertThat(host.sql("select pg_postmaster_start_time()")).isEqualTo(started);
         steps.saw("taken over", first + " leads, and its PostgreSQL was not restarted");
 
+        assertThat(host.run("ls " + host.configuration())).doesNotContain("unregistered");
         List<String> words = List.of(said(lab, first, LATER).split(" "));
         ToolRun restart = lab.tool("\ny\n\n", words.toArray(String[]::new));
         assertThat(restart.output()).contains("Success: restart on member " + first);

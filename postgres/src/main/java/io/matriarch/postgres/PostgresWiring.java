@@ -1,5 +1,7 @@
 package io.matriarch.postgres;
 
+import io.matriarch.postgres.conf.ForeignConfig;
+import io.matriarch.postgres.conf.DebianRegistration;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
@@ -355,6 +357,7 @@ final class PostgresWiring {
                         database,
                         files.reserve(),
                         memberFiles.unfinished().external(),
+                        new DebianRegistration(installation, ForeignConfig.ETC),
                         reconnector,
                         new StandbyRepair(installation, blockers, recoveryPoint),
                         slots);

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.postgres.conf.DebianRegistration;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Settings.SynchronousMode;
@@ -35,6 +36,7 @@ record RoutineDuties(
         OwnDatabase database,
         ReservedSpace reserve,
         ExternalDirectories directories,
+        DebianRegistration debian,
         Reconnector reconnector,
         StandbyRepair repair,
         SlotMaintenance slots) {
@@ -101,6 +103,10 @@ record RoutineDuties(
                         cycle -> isRunning() && cycle.view().isPresent(),
                         this::maintainSlots),
                 archive,
+                whileRunning(
+                        "the check of Debian's clusters",
+                        "check Debian's clusters",
+                        cycle -> tracker.lastSeen().ifPresent(debian::removeIfUnused)),
                 whileRunning(
                         "the reservation of disk space",
                         "reserve disk space for postgresql.conf",

@@ -63,7 +63,7 @@ public record DebianCluster(Path directory) {
     public void unregister() throws IOException {
         Files.move(file(), renamed(), StandardCopyOption.ATOMIC_MOVE);
         LOG.info(
-                "renamed {} to {}, so that removing the old PostgreSQL packages cannot delete the data",
+                "renamed {} to {}, so that pg_dropcluster or a purge of the package cannot delete the data",
                 file(),
                 renamed());
     }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The configuration of a server that was set up without us and keeps it outside of its data
- * directory, as Debian's packages do. It is read and left as it is.
+ * directory, as Debian's packages do. Its contents are never changed.
  *
  * @param main its postgresql.conf
  */
@@ -124,15 +124,38 @@ public record ForeignConfig(Path main) {
         StringBuilder text = new StringBuilder();
         Matcher include = INCLUDE.matcher(LosslessText.read(file));
         while (include.find()) {
-            Path named =
-                    file.resolveSibling(LosslessText.path(include.group(2).replace("''", "'")));
             StringBuilder included = new StringBuilder("# " + include.group().strip());
-            for (Path each : depth < 10 ? named(named) : List.<Path>of()) {
+            for (Path each : included(file, include, depth)) {
                 included.append('\n').append(inlined(each, depth + 1));
             }
             include.appendReplacement(text, Matcher.quoteReplacement(included.toString()));
         }
         return include.appendTail(text).toString();
+    }
+
+    /** Whether a server that reads {@code file} also reads this configuration. */
+    boolean isPartOf(Path file) throws IOException {
+        return isPartOf(file, 0);
+    }
+
+    private boolean isPartOf(Path file, int depth) throws IOException {
+        if (same(file, main)) {
+            return true;
+        }
+        Matcher include = INCLUDE.matcher(ServerFiles.read(file).orElse(""));
+        while (include.find()) {
+            for (Path each : included(file, include, depth)) {
+                if (isPartOf(each, depth + 1)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static List<Path> included(Path file, Matcher include, int depth) throws IOException {
+        Path named = file.resolveSibling(LosslessText.path(include.group(2).replace("''", "'")));
+        return depth < 10 ? named(named) : List.of();
     }
 
     /** Of a folder the files that PostgreSQL reads, in its order. */
