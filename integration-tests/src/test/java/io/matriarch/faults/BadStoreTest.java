@@ -168,6 +168,19 @@ class BadStoreTest {
     }
 
     @Test
+    @DisplayName("a CA for a connection without TLS")
+    void unusedAuthority() throws Exception {
+        LoopbackCertificates made = new LoopbackCertificates(Files.createDirectory(bench.scratch().file("tls")));
+        try (EtcdCluster etcd = EtcdCluster.start(1)) {
+            refused(
+                    bench.yaml(
+                            "etcd3:\n  hosts: %s\n  cacert: %s\n"
+                                    .formatted(etcd.hosts(), made.authority())),
+                    "cannot bootstrap a cluster: etcd3.cacert has no effect");
+        }
+    }
+
+    @Test
     @DisplayName("a token that the store does not know")
     void wrongToken() throws Exception {
         String token = "11111111-2222-3333-4444-555555555555";

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.check;
 
+import io.matriarch.engine.config.DcsTlsMistake;
 import io.matriarch.engine.config.load.ConfigCheck;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.config.value.Problem;
@@ -34,6 +35,7 @@ final class StoreAddresses {
     }
 
     List<Problem> problems() {
+        checkTls();
         for (String store : PORTS.keySet()) {
             for (String key : ADDRESSES) {
                 String path = store + "." + key;
@@ -44,6 +46,19 @@ final class StoreAddresses {
             }
         }
         return problems;
+    }
+
+    private void checkTls() {
+        check.config()
+                .flatMap(config -> DcsTlsMistake.of(config.dcs()))
+                .map(
+                        mistake ->
+                                new Problem(
+                                        Grade.ERROR,
+                                        mistake.path(),
+                                        mistake.text(),
+                                        check.places().nearest(mistake.path())))
+                .ifPresent(problems::add);
     }
 
     private List<HostPort> addresses(String store, String path) {

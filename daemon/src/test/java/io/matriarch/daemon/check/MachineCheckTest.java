@@ -116,6 +116,17 @@ class MachineCheckTest {
     }
 
     @Test
+    void anUnverifiedDcsIsAnError() throws IOException {
+        try (ServerSocket store = busy()) {
+            String url = "'https://127.0.0.1:" + store.getLocalPort() + "'";
+            assertThat(MachineCheck.problems(check(free(), free(), url, ""), false))
+                    .singleElement()
+                    .matches(problem -> problem.grade() == Grade.ERROR)
+                    .matches(problem -> problem.text().contains("uses TLS without cacert"));
+        }
+    }
+
+    @Test
     void oneSilentServerOfAStoreIsAWarningAndAllAreAnError() throws IOException {
         try (ServerSocket store = busy()) {
             String silent = "127.0.0.1:" + free();

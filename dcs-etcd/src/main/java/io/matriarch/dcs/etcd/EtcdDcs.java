@@ -73,7 +73,7 @@ final class EtcdDcs implements Dcs {
         this.keys = new Keys(scope);
         this.ticker = config.ticker();
         this.settings = config.settings();
-        Tls tls = new Tls(section.tls());
+        Tls tls = new Tls(section);
         this.connections = new Connections(section, tls);
         Endpoints endpoints = new Endpoints(section.endpoints());
         this.calls = new Calls(endpoints, connections);

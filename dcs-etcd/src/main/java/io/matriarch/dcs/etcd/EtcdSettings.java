@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
  * @param discover whether the store is asked for the addresses of its members
  * @param credentials user name and password
  * @param tls files for TLS
+ * @param verify whether a server is verified if there is no {@code cacert}; empty if not set
  * @param alias whether the section was {@code etcd}
  */
 record EtcdSettings(
@@ -32,6 +33,7 @@ record EtcdSettings(
         boolean discover,
         Optional<Credentials> credentials,
         PemFiles.Locations tls,
+        Optional<Boolean> verify,
         boolean alias) {
 
     /** A user of etcd. */
@@ -61,12 +63,13 @@ record EtcdSettings(
                 proxy.isEmpty() && !section.flag("use_proxies", false),
                 credentials(section, proxy.or(() -> url)),
                 tlsFiles(section),
+                section.text("verify").map(any -> section.flag("verify", false)),
                 section.name().equals(EtcdProvider.ALIAS));
     }
 
     /** These settings with another user. */
     EtcdSettings with(Optional<Credentials> other) {
-        return new EtcdSettings(endpoints, srvDomain, srvSuffix, discover, other, tls, alias);
+        return new EtcdSettings(endpoints, srvDomain, srvSuffix, discover, other, tls, verify, alias);
     }
 
     /** Whether both name the same servers. */

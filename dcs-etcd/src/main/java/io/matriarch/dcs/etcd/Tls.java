@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import java.util.Optional;
 import io.grpc.netty.GrpcSslContexts;
 import io.matriarch.backend.PemFiles;
 import io.matriarch.backend.TlsCredentials;
@@ -23,10 +24,12 @@ final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
 
     private final PemFiles files;
+    private final Optional<Boolean> verify;
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    Tls(PemFiles.Locations locations) {
-        this.files = new PemFiles("etcd", "cacert, cert and key", locations, Pem::key);
+    Tls(EtcdSettings settings) {
+        this.verify = settings.verify();
+        this.files = new PemFiles("etcd", "cacert, cert and key", settings.tls(), Pem::key);
     }
 
     /** The newest usable contents of the files. */
@@ -55,12 +58,12 @@ final class Tls {
     }
 
     private TrustManager trust(TlsCredentials credentials, Endpoint server) {
-        if (credentials.authorities().isEmpty()) {
+        if (credentials.authorities().isEmpty() && !verify.orElse(false)) {
             // As in Patroni, the connection is encrypted but the server is not verified.
-            if (!warned.getAndSet(true)) {
+            if (verify.isEmpty() && !warned.getAndSet(true)) {
                 LOG.warn(
                         "cacert is not set, so the certificate of etcd is not verified and any"
-                                + " server at its address is trusted; set cacert");
+                                + " server at its address is trusted; set cacert or verify");
             }
             return new TrustEveryone();
         }

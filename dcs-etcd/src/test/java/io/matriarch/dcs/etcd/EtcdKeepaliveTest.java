@@ -31,7 +31,7 @@ class EtcdKeepaliveTest {
             etcd.awaitQuorum();
             EtcdSettings settings =
                     EtcdSettings.of(new Section("etcd3", Map.of("hosts", etcd.hosts())));
-            try (Connections connections = new Connections(settings, new Tls(settings.tls()))) {
+            try (Connections connections = new Connections(settings, new Tls(settings))) {
                 connections.silence(PING_INTERVAL);
                 KV kv = connections.to(settings.endpoints().get(0)).getKVClient();
                 new Attempt(TimeUnit.MINUTES.toNanos(1))

@@ -52,8 +52,11 @@ class EtcdSecurityTest {
         try (EtcdCluster etcd = startTls(made)) {
             Map<String, Object> section = tls(etcd, made);
             proves(section);
-            // Without cacert the server is believed.
+            // Without cacert, only verify: true checks the server, with the system's CAs.
             section.remove("cacert");
+            section.put("verify", true);
+            misconfigured(section, "TLS");
+            section.remove("verify");
             proves(section);
             Path both = folder.resolve("both.pem");
             Files.writeString(

@@ -37,7 +37,7 @@ class ReturnTest {
         EtcdSettings settings =
                 EtcdSettings.of(
                         new Section("etcd3", Map.of("host", "127.0.0.1:" + server.getLocalPort())));
-        connections = new Connections(settings, new Tls(settings.tls()));
+        connections = new Connections(settings, new Tls(settings));
         calls = new Calls(new Endpoints(settings.endpoints()), connections);
     }
 

@@ -13,7 +13,7 @@ class TlsTest {
     private static List<String> warnings(Map<String, Object> section) {
         EtcdSettings settings = EtcdSettings.of(new Section("etcd3", section));
         try (Warnings warnings = new Warnings();
-                Connections connections = new Connections(settings, new Tls(settings.tls()))) {
+                Connections connections = new Connections(settings, new Tls(settings))) {
             settings.endpoints().forEach(connections::to);
             settings.endpoints().forEach(each -> connections.discard(connections.to(each)));
             settings.endpoints().forEach(connections::to);

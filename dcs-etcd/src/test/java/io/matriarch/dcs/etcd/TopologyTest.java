@@ -20,7 +20,7 @@ class TopologyTest {
     void aListThatIsNotGivenChangesNothing() {
         Endpoints endpoints = new Endpoints(SETTINGS.endpoints());
         List<Endpoint> before = endpoints.order();
-        try (Connections connections = new Connections(SETTINGS, new Tls(SETTINGS.tls()))) {
+        try (Connections connections = new Connections(SETTINGS, new Tls(SETTINGS))) {
             Calls calls = new Calls(endpoints, connections);
             calls.close();
             Topology topology =

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.bootstrap;
 
+import io.matriarch.engine.config.DcsTlsMistake;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.MemberState;
@@ -148,6 +149,10 @@ public final class Bootstrapper {
                         installation.get().effective().local(), installation.get().configured());
         if (placeholder.isPresent()) {
             return placeholder;
+        }
+        Optional<DcsTlsMistake> tls = DcsTlsMistake.of(installation.get().effective().local().dcs());
+        if (tls.isPresent()) {
+            return Optional.of("cannot bootstrap a cluster: " + tls.get().text());
         }
         if (!memberFiles.unfinished().vacant()) {
             return Optional.of(

@@ -19,6 +19,7 @@ final class StoreTables {
             cacert | file | | restart |
             cert | file | | restart |
             key | file | | restart |
+            verify | boolean | off | restart |
             use_proxies | boolean | off | restart |
             version_prefix | text | | never |
             discovery_srv | text | | restart |
