@@ -15,7 +15,7 @@ class DamagedPageTest {
     @RegisterExtension final RestoreLab lab = new RestoreLab();
 
     @Test
-    void preventsNeitherARestoreNorAnExpiry() throws Exception {
+    void suspendsOnlyTheAutomaticExpiry() throws Exception {
         Node node = lab.start(LabBackupTool.PGBACKREST, 15, 1);
         node.stop();
         lab.on(
@@ -33,8 +33,23 @@ class DamagedPageTest {
         assertThat(lab.restore("--to-end").succeed()).contains("invalid page checksums", file);
         assertThat(lab.queryRestored("select count(*) from orders")).isEqualTo("1000");
 
+        assertThat(runBackupJob(node)).doesNotContain("No backup is due");
+        assertThat(lab.members.shell("ls -d pgbackrest/backup/demo/2*F")).hasLineCount(2);
+
         expireAsApplyDoes(node);
-        assertThat(lab.members.shell("ls -d pgbackrest/backup/demo/2*")).hasLineCount(1);
+        assertThat(lab.members.shell("ls -d pgbackrest/backup/demo/2*F")).hasLineCount(1);
+    }
+
+    /** A backup that was deleted by hand makes another one due. */
+    private String runBackupJob(Node node) throws Exception {
+        return lab.on(
+                node,
+                """
+                pgbackrest --stanza=demo --type=diff --no-expire-auto backup
+                rm -r pgbackrest/backup/demo/2*D
+                matriarchctl --members 127.0.0.1:%d backup-if-due demo --pgbackrest-config $PGBACKREST_CONFIG --hour 1
+                """
+                        .formatted(lab.cluster.lab().member(node.name()).restPort()));
     }
 
     /** The lab runs as the members' user already, and has its own configuration file. */

@@ -44,7 +44,8 @@ public record BackupCommands(
             String host =
                     BackupSteps.backupHost(cluster, section.repository(), awaitPrimary(client));
             Ssh ssh = new Ssh(connections, cluster.configDir(), BackupSteps.BACKUP_TIMEOUT);
-            if (list(ssh.withTimeout(LIST_TIMEOUT), host).running()) {
+            RepositoryListing before = list(ssh.withTimeout(LIST_TIMEOUT), host);
+            if (before.running()) {
                 throw new StepFailure(
                         "a backup is already running; \"matriarchctl list-backups\" shows when it has ended");
             }
@@ -56,7 +57,7 @@ public record BackupCommands(
             RepositoryListing listing =
                     RepositoryListing.of(
                             BackupHost.call(
-                                    ssh, cluster, host, "take_now", full ? "full" : "diff"));
+                                    ssh, cluster, host, "take_now", before.backupOptions(full ? "full" : "diff")));
             surroundings.console().line(listing.describeNewest());
             return listing.newest().orElseThrow().damaged() ? Verdict.REFUSED : Verdict.DONE;
         } catch (StepFailure e) {
@@ -118,7 +119,7 @@ public record BackupCommands(
 
     private List<String> lines(RepositoryListing listing, BackupSection section) {
         List<String> expiring =
-                listing.expiring(surroundings.clock().instant(), section.keepDays());
+                listing.suspendsExpiry() ? List.of() : listing.expiring(surroundings.clock().instant(), section.keepDays());
         List<String> lines = new ArrayList<>();
         lines.add(
                 (listing.backups().isEmpty()
@@ -136,6 +137,9 @@ public record BackupCommands(
                                     Sizes.text(backup.bytes()),
                                     remark(backup, expiring.contains(backup.label())))
                             .stripTrailing());
+        }
+        if (listing.suspendsExpiry()) {
+            lines.add("No backup expires while the newest one is damaged.");
         }
         if (listing.running()) {
             lines.add("A backup is running.");

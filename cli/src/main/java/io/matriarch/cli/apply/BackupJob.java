@@ -77,7 +77,7 @@ public record BackupJob(
                 return Verdict.DONE;
             }
             refuseWithoutArchiving(statuses);
-            return take(type.get(), timeline(statuses));
+            return take(listing.backupOptions(type.get()), timeline(statuses));
         } catch (IOException e) {
             throw new CtlError("Could not run pgbackrest: " + ErrorText.of(e), e);
         }
@@ -142,7 +142,7 @@ public record BackupJob(
         }
     }
 
-    private Verdict take(String type, OptionalLong timeline)
+    private Verdict take(String[] options, OptionalLong timeline)
             throws IOException, InterruptedException {
         Optional<Path> file = retryFile();
         Optional<BackupRetry> retry =
@@ -160,8 +160,7 @@ public record BackupJob(
             return Verdict.REFUSED;
         }
         long begun = System.nanoTime();
-        Verdict verdict =
-                await(pgBackRest("backup", "--type=" + type).inheritIO().start(), timeline);
+        Verdict verdict = await(pgBackRest("backup", options).inheritIO().start(), timeline);
         if (verdict == Verdict.DONE) {
             forgetFailures();
         } else if (file.isPresent()) {
@@ -278,13 +277,14 @@ public record BackupJob(
         }
     }
 
-    private ProcessBuilder pgBackRest(String... arguments) {
+    private ProcessBuilder pgBackRest(String command, String... arguments) {
         List<String> words =
                 new ArrayList<>(
                         List.of(
                                 "pgbackrest",
                                 "--config=" + config,
                                 "--stanza=" + session.cluster()));
+        words.add(command);
         words.addAll(List.of(arguments));
         return new ProcessBuilder(words);
     }

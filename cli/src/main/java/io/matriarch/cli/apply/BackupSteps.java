@@ -265,7 +265,7 @@ final class BackupSteps {
             runner.await(TakeBackup::reasonToWait);
             RepositoryListing listing = take(runner, "take");
             if (outdated.isPresent() && outdated.equals(listing.newest())) {
-                listing = take(runner, "take_now", "diff");
+                listing = take(runner, "take_now", listing.backupOptions("diff"));
             }
             runner.report(listing.describeNewest());
         }

@@ -149,7 +149,23 @@ record RepositoryListing(
         return done && !needsRepair() ? Optional.empty() : Optional.of("diff");
     }
 
-    /** The labels that the next backup deletes: all before the last full one that is old enough. */
+    /**
+     * Whether the next backup must expire nothing, because the last good backup could be among
+     * them. The first damaged backup cannot expire it: retention keeps the preceding backup.
+     */
+    boolean suspendsExpiry() {
+        return newest().filter(Backup::damaged).isPresent()
+                && backups.stream().anyMatch(it -> it.usable() && !it.damaged());
+    }
+
+    /** pgBackRest's options for the next backup. */
+    String[] backupOptions(String type) {
+        return suspendsExpiry()
+                ? new String[] {"--type=" + type, "--no-expire-auto"}
+                : new String[] {"--type=" + type};
+    }
+
+    /** The labels that an expiry deletes: all before the last full one that is old enough. */
     List<String> expiring(Instant now, int keepDays) {
         Instant limit = now.minus(Duration.ofDays(keepDays));
         int kept =

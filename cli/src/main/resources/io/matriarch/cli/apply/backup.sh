@@ -248,12 +248,12 @@ backup_take() {
     list_repository
 }
 
-# backup_take_now TYPE
+# backup_take_now OPTION...
 backup_take_now() {
     before_backup
     [ -e "$tool_config" ] || fail "$tool_config does not exist; run \"matriarchctl apply\" first"
     renice -n 10 $$ >/dev/null
-    tool --type="$1" backup
+    tool "$@" backup
     list_repository
 }
 

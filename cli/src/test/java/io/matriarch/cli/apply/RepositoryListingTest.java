@@ -2,6 +2,7 @@ package io.matriarch.cli.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -132,5 +133,23 @@ class RepositoryListingTest {
     void givesTheCauseOfAnUnreadableRepository(String message, String error) {
         String info = "[{\"repo\":[{\"status\":{\"code\":99,\"message\":\"" + message + "\"}}]}]";
         assertThat(RepositoryListing.parse(info, "").error()).contains(error);
+    }
+
+    /** Each letter is a backup, the oldest first: g is good, and d is damaged. */
+    @ParameterizedTest
+    @CsvSource({"'', false", "gg, false", "gd, true", "gdd, true", "gdg, false", "dd, false"})
+    void nothingExpiresWhileAGoodBackupHasOnlyDamagedSuccessors(String kinds, boolean suspended) {
+        List<RepositoryListing.Backup> backups =
+                kinds.chars()
+                        .mapToObj(
+                                kind ->
+                                        new RepositoryListing.Backup(
+                                                "B", true, Instant.EPOCH, false, true, kind == 'd', 1))
+                        .toList();
+        RepositoryListing listing =
+                new RepositoryListing(Optional.empty(), Optional.of("1"), backups, false);
+
+        assertThat(List.of(listing.backupOptions("full")).contains("--no-expire-auto"))
+                .isEqualTo(suspended);
     }
 }

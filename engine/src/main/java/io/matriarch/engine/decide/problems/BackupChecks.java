@@ -93,11 +93,11 @@ record BackupChecks(Situation s, BackupState backups) {
                                         damage.lastGood()
                                                 .map(
                                                         label ->
-                                                                "the last good backup, %s, %s"
+                                                                "the last good backup, %s, %s, unless the section \"backup\" in cluster.yml takes the backups"
                                                                         .formatted(label, expiry))
                                                 .orElse("there is no good backup")))
                 .withRemedy(
-                        "keep the last good backup from expiring; switch over to a member that can read these files, reinitialize the damaged one, and take a full backup");
+                        "if your own jobs take the backups, keep the last good backup from expiring; switch over to a member that can read these files, reinitialize the damaged one, and take a full backup");
     }
 
     private Finding unreadable(String error) {
