@@ -50,6 +50,12 @@ class SwitchoverTest {
     }
 
     @Test
+    void namesUnloggedTablesBeforeTheConfirmation() {
+        assertThat(ctl.run("\npg2\n\nn\n", "switchover", "demo").err())
+                .containsSubsequence("unlogged tables are empty after the switchover", "Aborting");
+    }
+
+    @Test
     void asksForLeaderCandidateTimeAndConsent() {
         ctl.answers("POST /switchover", 200, "Successfully switched over to \"pg2\"");
         String table = table(ctl);
@@ -299,7 +305,8 @@ class SwitchoverTest {
 
     private void assertError(String message, String input, String... arguments) {
         CtlRun.Result result = ctl.run(input, arguments);
-        assertThat(result.err()).isEqualTo("Error: " + message + "\n");
+        assertThat(result.err().replaceFirst("^Note: unlogged .*\n", ""))
+                .isEqualTo("Error: " + message + "\n");
         assertThat(result.code()).isEqualTo(1);
     }
 }

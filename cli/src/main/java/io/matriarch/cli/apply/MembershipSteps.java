@@ -49,7 +49,7 @@ final class MembershipSteps {
     record SwitchOver(Identity leader) implements Step {
         @Override
         public String title() {
-            return "switch over from %s; writes fail during the switchover"
+            return "switch over from %s; writes fail during the switchover, which empties unlogged tables"
                     .formatted(leader.name());
         }
 

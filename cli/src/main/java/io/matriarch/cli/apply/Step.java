@@ -120,7 +120,7 @@ interface Step {
     record RestartPostgres(List<String> parameters) implements Step {
         @Override
         public String title() {
-            return "if a restart is pending for %s, run a rolling restart; writes fail during its switchover"
+            return "if a restart is pending for %s, run a rolling restart; writes fail during its switchover, which empties unlogged tables"
                     .formatted(String.join(", ", parameters));
         }
 

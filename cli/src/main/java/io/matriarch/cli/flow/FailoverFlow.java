@@ -79,6 +79,9 @@ public final class FailoverFlow {
         confirmAsynchronous(picture, candidate);
         Optional<OffsetDateTime> at = wish.switchover() ? schedule(picture) : Optional.empty();
         if (!wish.force()) {
+            if (!picture.isStandbyCluster()) {
+                console.errorLine("Note: unlogged tables are empty after the " + action);
+            }
             confirm(view, candidate, at);
         }
         return request(view, candidate, at);
