@@ -51,7 +51,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             GucNumber HostPort IpLiteral LocalConfig LogConfig LogFormat NearMiss Places
                             PlugIns PostgresConfig PostgresParameters PostgresSettings Problem
                             RestApiConfig Setting ControlledParameters Type WatchdogConfig Words
-                            YamlLimits PoolersConfig RestoreConfig YamlText DcsTlsMistake
+                            YamlLimits PoolersConfig RestoreConfig YamlText InsecureDcsSetting
                             """));
 
     private static PackageLayout of(String name, String layers, String entryTypes) {

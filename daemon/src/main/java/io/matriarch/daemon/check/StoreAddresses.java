@@ -1,6 +1,6 @@
 package io.matriarch.daemon.check;
 
-import io.matriarch.engine.config.DcsTlsMistake;
+import io.matriarch.engine.config.InsecureDcsSetting;
 import io.matriarch.engine.config.load.ConfigCheck;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.config.value.Problem;
@@ -35,7 +35,7 @@ final class StoreAddresses {
     }
 
     List<Problem> problems() {
-        checkTls();
+        checkSecurity();
         for (String store : PORTS.keySet()) {
             for (String key : ADDRESSES) {
                 String path = store + "." + key;
@@ -48,9 +48,9 @@ final class StoreAddresses {
         return problems;
     }
 
-    private void checkTls() {
+    private void checkSecurity() {
         check.config()
-                .flatMap(config -> DcsTlsMistake.of(config.dcs()))
+                .flatMap(config -> InsecureDcsSetting.of(config.dcs()))
                 .map(
                         mistake ->
                                 new Problem(

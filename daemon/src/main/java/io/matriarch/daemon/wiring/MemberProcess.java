@@ -1,6 +1,6 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.engine.config.DcsTlsMistake;
+import io.matriarch.engine.config.InsecureDcsSetting;
 import io.matriarch.daemon.http.RestServer;
 import io.matriarch.daemon.logging.JournalFile;
 import io.matriarch.daemon.logging.Logs;
@@ -167,7 +167,7 @@ public final class MemberProcess {
                                 first.settings().dcsTiming(),
                                 decision),
                         relay);
-        DcsTlsMistake.of(config.dcs()).ifPresent(mistake -> LOG.warn("{}", mistake.text()));
+        InsecureDcsSetting.of(config.dcs()).ifPresent(mistake -> LOG.warn("{}", mistake.text()));
         Predicate<String> isOtherDaemon = url -> clients.isDuplicate(config, url);
         NameCheckedDcs dcs =
                 new NameCheckedDcs(backend, config.name(), isOtherDaemon, serverRuns());

@@ -1,6 +1,6 @@
 package io.matriarch.postgres.bootstrap;
 
-import io.matriarch.engine.config.DcsTlsMistake;
+import io.matriarch.engine.config.InsecureDcsSetting;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.MemberState;
@@ -150,9 +150,9 @@ public final class Bootstrapper {
         if (placeholder.isPresent()) {
             return placeholder;
         }
-        Optional<DcsTlsMistake> tls = DcsTlsMistake.of(installation.get().effective().local().dcs());
-        if (tls.isPresent()) {
-            return Optional.of("cannot bootstrap a cluster: " + tls.get().text());
+        Optional<InsecureDcsSetting> insecure = InsecureDcsSetting.of(installation.get().effective().local().dcs());
+        if (insecure.isPresent()) {
+            return Optional.of("cannot bootstrap a cluster: " + insecure.get().text());
         }
         if (!memberFiles.unfinished().vacant()) {
             return Optional.of(

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DcsTlsMistakeTest {
+class InsecureDcsSettingTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -28,6 +28,9 @@ class DcsTlsMistakeTest {
                     consul: {url: "https://a", cacert: ca}                   |
                     zookeeper: {hosts: a, cacert: ca}                        | zookeeper.cacert
                     zookeeper: {hosts: a, use_ssl: true, cacert: ca}         |
+                    zookeeper: {hosts: a, use_ssl: true, cert: me}           | zookeeper.cert
+                    zookeeper: {hosts: a, auth_data: {digest: "u:p"}}        | zookeeper.auth_data
+                    zookeeper: {hosts: a, cert: me, set_acls: {CN=me: [ALL]}} |
                     """)
     void namesTheSetting(String yaml, String path) {
         LocalConfig config =
@@ -35,7 +38,7 @@ class DcsTlsMistakeTest {
                                 Optional.empty(), ConfigLoader.inline(yaml), Optional.of("demo"))
                         .config();
 
-        assertThat(DcsTlsMistake.of(config.dcs()).map(DcsTlsMistake::path))
+        assertThat(InsecureDcsSetting.of(config.dcs()).map(InsecureDcsSetting::path))
                 .isEqualTo(Optional.ofNullable(path));
     }
 }
