@@ -243,6 +243,23 @@ class ClusterRoleTest {
     }
 
     @Test
+    void removingTheSectionWithEditConfigIsCheckedLikeAPromotion() {
+        follow("127.0.0.1,127.0.0.1")
+                .member(
+                        "pg1",
+                        15431,
+                        "\"state\":\"running\",\"role\":\"standby_leader\","
+                                + "\"replication_state\":\"streaming\"");
+
+        CtlRun.Result refused = ctl.run("y\n", "edit-config", "-s", "standby_cluster=null");
+        assertThat(refused.err()).startsWith("Error: The primary cluster still accepts writes");
+        assertThat(ctl.run("", "show-config").out()).contains("standby_cluster");
+
+        assertThat(ctl.run("", "edit-config", "--force", "-s", "standby_cluster=null").out())
+                .contains("Configuration changed");
+    }
+
+    @Test
     void anUnfinishedPromotionIsNotReportedAsAStandbyCluster() {
         become("standby_leader", "running");
         ctl.key("config", "{\"ttl\":30}");

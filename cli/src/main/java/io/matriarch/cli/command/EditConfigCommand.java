@@ -1,5 +1,7 @@
 package io.matriarch.cli.command;
 
+import io.matriarch.cli.flow.ClusterRoleFlow;
+import io.matriarch.engine.model.OtherSite;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.RetainedConfig;
@@ -96,6 +98,9 @@ final class EditConfigCommand extends CtlCommand {
                 ConfigDiff.between(oldText, newText).print(console(), surroundings().environment());
             }
             check(before, after);
+            if (!force.given() && OtherSite.of(before).isPresent() && OtherSite.of(after).isEmpty()) {
+                ClusterRoleFlow.checkPromotion(picture, console());
+            }
             if (!Objects.equals(before.get(POSTGRESQL), after.get(POSTGRESQL))) {
                 askLeader(session, picture, after);
             }

@@ -90,8 +90,8 @@ public final class ClusterRoleFlow {
         }
         console.line("Current cluster topology");
         printTable(picture);
-        if (!force && turn == Turn.PROMOTE && streams(leader)) {
-            mindTheOther(picture);
+        if (!force && turn == Turn.PROMOTE) {
+            checkPromotion(picture, console);
         }
         if (turn == Turn.DEMOTE) {
             warnOfLogicalSlots(picture.view().status().logicalSlots());
@@ -177,9 +177,12 @@ public final class ClusterRoleFlow {
     }
 
     /**
-     * Of several hosts only one that takes writes is streamed from; a single one may be anything.
+     * Refuses or warns if the standby leader still streams from the primary cluster. Of several hosts only one that takes writes is streamed from; a single one may be anything.
      */
-    private void mindTheOther(ClusterPicture picture) {
+    public static void checkPromotion(ClusterPicture picture, Console console) {
+        if (picture.view().leaderMember().filter(ClusterRoleFlow::streams).isEmpty()) {
+            return;
+        }
         boolean writes =
                 picture.settings().otherSite().filter(site -> site.hosts().size() > 1).isPresent();
         if (writes) {
