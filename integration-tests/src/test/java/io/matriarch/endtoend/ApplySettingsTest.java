@@ -88,7 +88,8 @@ class ApplySettingsTest extends ApplyFixture {
 
         hosts.edit(text -> text.replace("work_mem: 8MB", "shared_buffers: 200MB"));
         chores.killIn("wait for", "");
-        assertThat(chores.apply("")).contains("writes fail during its switchover", "empties unlogged tables");
+        assertThat(chores.apply(""))
+                .contains("writes fail during its switchover", "empties unlogged tables");
         assertThat(hosts.sql(hosts.primary(), "show shared_buffers")).isEqualTo("200MB");
     }
 

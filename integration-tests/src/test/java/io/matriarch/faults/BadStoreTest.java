@@ -170,7 +170,8 @@ class BadStoreTest {
     @Test
     @DisplayName("a CA for a connection without TLS")
     void unusedAuthority() throws Exception {
-        LoopbackCertificates made = new LoopbackCertificates(Files.createDirectory(bench.scratch().file("tls")));
+        LoopbackCertificates made =
+                new LoopbackCertificates(Files.createDirectory(bench.scratch().file("tls")));
         try (EtcdCluster etcd = EtcdCluster.start(1)) {
             refused(
                     bench.yaml(

@@ -1,7 +1,5 @@
 package io.matriarch.postgres;
 
-import io.matriarch.postgres.conf.ForeignConfig;
-import io.matriarch.postgres.conf.DebianRegistration;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
@@ -19,6 +17,8 @@ import io.matriarch.postgres.bootstrap.OutsideServer;
 import io.matriarch.postgres.clone.ReplicaCreator;
 import io.matriarch.postgres.conf.AwaitedStandbys;
 import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.DebianRegistration;
+import io.matriarch.postgres.conf.ForeignConfig;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StoppedSettings;

@@ -1,12 +1,12 @@
 package io.matriarch.postgres;
 
-import io.matriarch.postgres.conf.DebianRegistration;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.postgres.conf.DebianRegistration;
 import io.matriarch.postgres.conf.ReservedSpace;
 import io.matriarch.postgres.lifecycle.ArchiveCleanup;
 import io.matriarch.postgres.monitor.Activity;

@@ -57,7 +57,11 @@ public record BackupCommands(
             RepositoryListing listing =
                     RepositoryListing.of(
                             BackupHost.call(
-                                    ssh, cluster, host, "take_now", before.backupOptions(full ? "full" : "diff")));
+                                    ssh,
+                                    cluster,
+                                    host,
+                                    "take_now",
+                                    before.backupOptions(full ? "full" : "diff")));
             surroundings.console().line(listing.describeNewest());
             return listing.newest().orElseThrow().damaged() ? Verdict.REFUSED : Verdict.DONE;
         } catch (StepFailure e) {
@@ -119,7 +123,9 @@ public record BackupCommands(
 
     private List<String> lines(RepositoryListing listing, BackupSection section) {
         List<String> expiring =
-                listing.suspendsExpiry() ? List.of() : listing.expiring(surroundings.clock().instant(), section.keepDays());
+                listing.suspendsExpiry()
+                        ? List.of()
+                        : listing.expiring(surroundings.clock().instant(), section.keepDays());
         List<String> lines = new ArrayList<>();
         lines.add(
                 (listing.backups().isEmpty()

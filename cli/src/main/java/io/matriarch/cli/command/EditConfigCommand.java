@@ -1,10 +1,9 @@
 package io.matriarch.cli.command;
 
-import io.matriarch.cli.flow.ClusterRoleFlow;
-import io.matriarch.engine.model.OtherSite;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.RetainedConfig;
+import io.matriarch.cli.flow.ClusterRoleFlow;
 import io.matriarch.cli.flow.ConfigDiff;
 import io.matriarch.cli.flow.ConfigPairs;
 import io.matriarch.cli.maintenance.MemberCheckApi;
@@ -23,6 +22,7 @@ import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.EncodedText;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.OtherSite;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Outcome;
 import java.io.IOException;
@@ -98,7 +98,9 @@ final class EditConfigCommand extends CtlCommand {
                 ConfigDiff.between(oldText, newText).print(console(), surroundings().environment());
             }
             check(before, after);
-            if (!force.given() && OtherSite.of(before).isPresent() && OtherSite.of(after).isEmpty()) {
+            if (!force.given()
+                    && OtherSite.of(before).isPresent()
+                    && OtherSite.of(after).isEmpty()) {
                 ClusterRoleFlow.checkPromotion(picture, console());
             }
             if (!Objects.equals(before.get(POSTGRESQL), after.get(POSTGRESQL))) {

@@ -177,7 +177,8 @@ public final class ClusterRoleFlow {
     }
 
     /**
-     * Refuses or warns if the standby leader still streams from the primary cluster. Of several hosts only one that takes writes is streamed from; a single one may be anything.
+     * Refuses or warns if the standby leader still streams from the primary cluster. Of several
+     * hosts only one that takes writes is streamed from; a single one may be anything.
      */
     public static void checkPromotion(ClusterPicture picture, Console console) {
         if (picture.view().leaderMember().filter(ClusterRoleFlow::streams).isEmpty()) {

@@ -2,13 +2,13 @@ package io.matriarch.cli.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -144,7 +144,13 @@ class RepositoryListingTest {
                         .mapToObj(
                                 kind ->
                                         new RepositoryListing.Backup(
-                                                "B", true, Instant.EPOCH, false, true, kind == 'd', 1))
+                                                "B",
+                                                true,
+                                                Instant.EPOCH,
+                                                false,
+                                                true,
+                                                kind == 'd',
+                                                1))
                         .toList();
         RepositoryListing listing =
                 new RepositoryListing(Optional.empty(), Optional.of("1"), backups, false);

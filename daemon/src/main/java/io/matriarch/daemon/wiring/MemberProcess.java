@@ -1,11 +1,11 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.engine.config.InsecureDcsSetting;
 import io.matriarch.daemon.http.RestServer;
 import io.matriarch.daemon.logging.JournalFile;
 import io.matriarch.daemon.logging.Logs;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Product;
+import io.matriarch.engine.config.InsecureDcsSetting;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.dynamic.EffectiveConfig;
 import io.matriarch.engine.config.value.ConfigException;

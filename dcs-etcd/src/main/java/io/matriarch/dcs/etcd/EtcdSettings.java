@@ -69,7 +69,8 @@ record EtcdSettings(
 
     /** These settings with another user. */
     EtcdSettings with(Optional<Credentials> other) {
-        return new EtcdSettings(endpoints, srvDomain, srvSuffix, discover, other, tls, verify, alias);
+        return new EtcdSettings(
+                endpoints, srvDomain, srvSuffix, discover, other, tls, verify, alias);
     }
 
     /** Whether both name the same servers. */

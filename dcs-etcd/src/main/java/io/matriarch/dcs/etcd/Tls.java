@@ -1,6 +1,5 @@
 package io.matriarch.dcs.etcd;
 
-import java.util.Optional;
 import io.grpc.netty.GrpcSslContexts;
 import io.matriarch.backend.PemFiles;
 import io.matriarch.backend.TlsCredentials;
@@ -11,6 +10,7 @@ import io.matriarch.spi.tls.Pem;
 import io.matriarch.spi.tls.TrustEveryone;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;

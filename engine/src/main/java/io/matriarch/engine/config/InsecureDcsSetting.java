@@ -22,7 +22,9 @@ public record InsecureDcsSetting(String path, String reason) {
         return switch (dcs.name()) {
             case "etcd", "etcd3" -> ofEtcd(dcs);
             case "consul" -> unusedCa(dcs, consulUsesTls(dcs), "scheme: https, or an https URL");
-            case "zookeeper" -> unusedCa(dcs, dcs.flag("use_ssl", false), "use_ssl: true").or(() -> openZnodes(dcs));
+            case "zookeeper" ->
+                    unusedCa(dcs, dcs.flag("use_ssl", false), "use_ssl: true")
+                            .or(() -> openZnodes(dcs));
             default -> Optional.empty();
         };
     }

@@ -107,7 +107,8 @@ final class Accounts {
                 return objection;
             }
         }
-        Optional<String> failure = failure(session.run(statements(config, existing), file, cancellation));
+        Optional<String> failure =
+                failure(session.run(statements(config, existing), file, cancellation));
         if (failure.isEmpty()) {
             log.info(
                     "the roles in postgresql.authentication are set up in {}",

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.bootstrap;
 
-import io.matriarch.engine.config.InsecureDcsSetting;
 import io.matriarch.engine.config.BootstrapConfig;
+import io.matriarch.engine.config.InsecureDcsSetting;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
@@ -150,7 +150,8 @@ public final class Bootstrapper {
         if (placeholder.isPresent()) {
             return placeholder;
         }
-        Optional<InsecureDcsSetting> insecure = InsecureDcsSetting.of(installation.get().effective().local().dcs());
+        Optional<InsecureDcsSetting> insecure =
+                InsecureDcsSetting.of(installation.get().effective().local().dcs());
         if (insecure.isPresent()) {
             return Optional.of("cannot bootstrap a cluster: " + insecure.get().text());
         }

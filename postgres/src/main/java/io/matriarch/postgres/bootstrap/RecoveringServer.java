@@ -126,7 +126,7 @@ final class RecoveringServer {
             throw new BootstrapFailure(
                     "restore_command restored no WAL files, so commits made after the backup would"
                             + " be lost; correct the command. If there is no WAL archive, remove"
- + " recovery_conf and set keep_existing_recovery_conf: false"
+                            + " recovery_conf and set keep_existing_recovery_conf: false"
                             + said.command());
         }
         // PostgreSQL 12 is promoted at the end of the archive, where later versions fail.

@@ -1,6 +1,5 @@
 package io.matriarch.postgres.bootstrap;
 
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.postgres.conf.Recovery;
@@ -8,6 +7,7 @@ import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.os.NativeText;
+import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.postgres.restore;
 
-import java.util.List;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Role;
@@ -12,6 +11,7 @@ import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
