@@ -71,7 +71,8 @@ class SwitchoverTest {
                                 + STAMP
                                 + "Successfully switched over to \"pg2\"\n"
                                 + table);
-        assertThat(result.err()).isEmpty();
+        assertThat(result.err())
+                .isEqualTo("Note: unlogged tables are empty after the switchover\n");
         assertThat(result.code()).isZero();
         assertThat(ctl.requests)
                 .containsExactly("POST /switchover {\"candidate\": \"pg2\", \"leader\": \"pg1\"}");
