@@ -172,8 +172,8 @@ final class DebianHost implements AutoCloseable {
     }
 
     /** As a purge of the package does it. */
-    String dropCluster() throws Exception {
-        return run("pg_dropcluster --stop " + version + " main 2>&1 || true");
+    void dropCluster() throws Exception {
+        run("pg_dropcluster --stop " + version + " main || true");
     }
 
     void stopCluster() throws Exception {

@@ -74,7 +74,8 @@ final class DebianMachines implements Course.Opening, AutoCloseable {
             await("the end of the package's registration")
                     .atMost(Course.PATIENCE)
                     .until(() -> host.run("pg_lsclusters --no-header").isBlank());
-            assertThat(host.dropCluster()).contains("specified cluster does not exist");
+            host.dropCluster();
+            assertThat(host.run("ls " + host.data() + "/")).contains("PG_VERSION", "global");
         }
         steps.saw("copied", "the other members have filled their empty directories and stream");
     }
