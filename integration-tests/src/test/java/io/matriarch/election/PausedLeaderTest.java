@@ -18,13 +18,21 @@ class PausedLeaderTest {
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
-    void theSynchronousStandbyTakesOver() throws Exception {
+    void theSynchronousStandbyTakesOverOnceTheOldPrimaryIsDown() throws Throwable {
         Node primary = cluster.start(Plans.synchronous());
         Node synchronous = cluster.awaitSynchronous(primary, cluster.others(primary));
         try (Workload workload = Workload.start(cluster)) {
             workload.awaitCommits(primary);
 
             stopDaemonInMaintenanceMode(primary);
+            cluster.dcs().awaitNoLeader();
+            cluster.assertPrimariesDuring(
+                    Duration.ofSeconds(Plans.TTL + 2 * Plans.LOOP_WAIT), primary);
+            workload.awaitCommits(primary);
+            assertThat(synchronous.request("GET", "/explain", "").body())
+                    .contains("start its daemon, or stop its PostgreSQL");
+
+            pgCtl(primary, "stop");
 
             workload.awaitCommits(cluster.awaitPrimary(List.of(synchronous)));
             workload.assertNoSplitBrain();

@@ -54,8 +54,6 @@ final class Elections implements Observer {
     private final Set<Node> missedTerm = new HashSet<>();
 
     private Optional<Revision> lastRevision = Optional.empty();
-    private long revisedAt = NEVER;
-    private long revisedBeforeRollbackAt = NEVER;
 
     /** The timeline of the last primary that held the lease and has been judged. */
     private Optional<Timeline> currentBranch = Optional.empty();
@@ -92,7 +90,6 @@ final class Elections implements Observer {
         if (store.rolledBackAt() != rolledBackAt) {
             rolledBackAt = store.rolledBackAt();
             readBeforeRollback = Map.copyOf(readAt);
-            revisedBeforeRollbackAt = revisedAt;
             outOfDate = rolledBackAt > 0;
         }
         Optional<Revision> revision =
@@ -105,7 +102,6 @@ final class Elections implements Observer {
                                                 store.failsafe()));
         if (revision.isPresent() && !revision.equals(lastRevision)) {
             lastRevision = revision;
-            revisedAt = world.nanos();
             missedTerm.addAll(cluster.nodes());
         }
         if (store.commitsSlowly()) {
@@ -307,11 +303,6 @@ final class Elections implements Observer {
     boolean isRollbackUndetectable(Node winner, long time) {
         Set<Node> silent = silentAtPromotion.getOrDefault(winner, Set.of());
         return isRollbackUndetectable(winner, silent, time);
-    }
-
-    /** Whether the DCS has lost the term's last revision, and the winner cannot learn of it. */
-    boolean isLostRevisionUndetectable(Node winner) {
-        return outOfDate && isRollbackUndetectable(winner, revisedBeforeRollbackAt);
     }
 
     private boolean isRollbackUndetectable(Node winner, Set<Node> silent, long time) {

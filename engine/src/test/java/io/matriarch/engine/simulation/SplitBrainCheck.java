@@ -1,19 +1,15 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.ClusterCodec;
-import io.matriarch.engine.model.StandbyNames;
-import io.matriarch.engine.model.SyncState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * S6: no two members accept writes at the same time, unless an {@link Assumption} explains it. Only
- * its synchronous standby may be promoted beside a primary that the winner can reach.
+ * S6: no two members accept writes at the same time, unless an {@link Assumption} explains it. No
+ * assumption explains a promotion beside a primary that the winner can reach.
  */
 final class SplitBrainCheck implements Observer, World.Watcher {
     /** A primary counts as reachable only if it was so for this long before the election. */
@@ -34,9 +30,6 @@ final class SplitBrainCheck implements Observer, World.Watcher {
 
     /** Primaries beside which the lease holder has written. A restored key does not undo that. */
     private final Set<Node> replaced = new HashSet<>();
-
-    /** The leader whose synchronous standby the last winner was, by the DCS and by its own term. */
-    private Optional<String> winnerListedBy = Optional.empty();
 
     private boolean counted;
     private long acquiredAt;
@@ -63,7 +56,6 @@ final class SplitBrainCheck implements Observer, World.Watcher {
         }
         if (operation.proves() > 0 && operation.holderBefore().isEmpty()) {
             acquiredAt = operation.sentAt();
-            winnerListedBy = leaderThatLists(node);
         }
         if (operation.verb() == StoreCall.Verb.ACQUIRE
                 && operation.applied()
@@ -143,12 +135,7 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     public void promotes(Node winner) {
         for (Node former : writers()) {
             boolean last = former.isLastPrimary() && !replaced.contains(former);
-            if (!last || winner.isPeer() || !mustWaitFor(winner, former)) {
-                continue;
-            }
-            if (reliesOnRestoredSyncKey(winner, former)) {
-                verdicts.assumed(Assumption.UNDETECTABLE_DCS_ROLLBACK);
-            } else {
+            if (last && !winner.isPeer() && mustWaitFor(winner, former)) {
                 cluster.world()
                         .violated(
                                 "S6",
@@ -157,41 +144,14 @@ final class SplitBrainCheck implements Observer, World.Watcher {
         }
     }
 
-    /** After maintenance mode, only a standby for which each commit waits may take over. */
+    /** An unreachable primary of maintenance mode yields only to a standby that it waits for. */
     private boolean mustWaitFor(Node winner, Node former) {
-        StandbyNames names = former.server().commits().names();
-        boolean awaited = names.haveAll(List.of(winner.name())) > 0;
-        if (unfenced.reason(former).filter(Assumption.MAINTENANCE_MODE::equals).isEmpty()) {
-            // /status shows the pause until the leader can query its server again after the resume.
-            boolean recorded =
-                    winner.server()
-                            .termFile()
-                            .filter(file -> file.term().unfenced().contains(former.name()))
-                            .isPresent();
-            long steady = cluster.world().nanos() - acquiredAt + STEADY;
-            boolean daemonUnresponsive = former.isHelpless(steady, steady);
-            return !(awaited && recorded && daemonUnresponsive) && canReach(winner, former);
-        }
-        return !awaited
-                && (canReach(winner, former)
-                        || !elections.isForced(winner)
-                                && cluster.store().rolledBackAt() < former.server().enteredAt());
-    }
-
-    /** The winner cannot know that it is no longer the synchronous standby of that primary. */
-    private boolean reliesOnRestoredSyncKey(Node winner, Node former) {
-        return unfenced.reason(former).equals(Optional.of(Assumption.MAINTENANCE_MODE))
-                && winnerListedBy.equals(Optional.of(former.name()))
-                && elections.isLostRevisionUndetectable(winner);
-    }
-
-    private Optional<String> leaderThatLists(Node member) {
-        SyncState key = ClusterCodec.view(cluster.store().snapshot()).sync();
-        Optional<SyncState> inTerm = member.server().termFile().map(file -> file.term().sync());
-        boolean listed =
-                Stream.concat(Stream.of(key), inTerm.stream())
-                        .allMatch(set -> set.isVoter(member.name()) && set.quorum() == 0);
-        return key.leader().filter(any -> listed);
+        boolean awaited = former.server().commits().names().haveAll(List.of(winner.name())) > 0;
+        return canReach(winner, former)
+                || unfenced.reason(former).equals(Optional.of(Assumption.MAINTENANCE_MODE))
+                        && !awaited
+                        && !elections.isForced(winner)
+                        && cluster.store().rolledBackAt() < former.server().enteredAt();
     }
 
     private boolean canReach(Node winner, Node former) {

@@ -352,7 +352,7 @@ public final class Reasons {
                 Kind.PRIMARY,
                 words,
                 primary + " is running as a primary and may accept writes",
-                "wait until it acquires the leader lease again, or stop its PostgreSQL; if "
+                "start its daemon if that is down and wait until it acquires the leader lease, or stop its PostgreSQL; if "
                         + member
                         + " is a copy from that cluster, give it another scope instead");
     }

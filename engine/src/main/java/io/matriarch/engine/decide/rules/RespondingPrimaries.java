@@ -102,8 +102,6 @@ public final class RespondingPrimaries {
 
     /** Whether this member must not be promoted, because the other one runs a primary. */
     static boolean blocks(Situation s, String name) {
-        return s.memory().election().primaries().containsKey(name)
-                && !(Maintenance.unfenced(s).contains(name)
-                        && UnfencedLeaders.isSynchronousStandbyOf(s, name));
+        return s.memory().election().primaries().containsKey(name);
     }
 }

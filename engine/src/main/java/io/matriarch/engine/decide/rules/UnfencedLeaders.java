@@ -30,7 +30,7 @@ public final class UnfencedLeaders {
     public static Optional<Move> await(Situation s, UnaryOperator<Move> otherwise) {
         FormerLeaders former = new FormerLeaders(s);
         Set<String> names = Maintenance.unfenced(s);
-        names.removeIf(name -> s.isThisMember(name) || isSynchronousStandbyOf(s, name));
+        names.removeIf(s::isThisMember);
         // A failover to another member does not count: that member may be the one that writes.
         if (names.isEmpty() || s.isForced(s.me().name())) {
             return Optional.empty();
@@ -46,7 +46,7 @@ public final class UnfencedLeaders {
     }
 
     /** Every commit of that leader waits for this standby, so its promotion stops them. */
-    static boolean isSynchronousStandbyOf(Situation s, String leader) {
+    private static boolean isSynchronousStandbyOf(Situation s, String leader) {
         Predicate<SyncState> waitsForThisMember =
                 set ->
                         set.leader().equals(Optional.of(leader))
@@ -63,7 +63,9 @@ public final class UnfencedLeaders {
                         || leader.server() == ServerState.STANDBY
                                 && !mayBePromoting(s, leader.name());
         boolean unknown = leader.daemonMayWrite().isEmpty() && !stopped;
-        if (!writes && !unknown) {
+        boolean replaceable =
+                isSynchronousStandbyOf(s, leader.name()) && !streamsFrom(s, leader.name());
+        if (!writes && (!unknown || replaceable)) {
             return Optional.empty();
         }
         Reason reason = Reasons.mine(s).mayWrite(leader.name(), writes);
@@ -72,6 +74,12 @@ public final class UnfencedLeaders {
                         .adding(reason.remedy())
                         .because(reason)
                         .lookAgainAfter(LEADERLESS));
+    }
+
+    /** A primary that refuses new connections still serves the sessions that it has. */
+    private static boolean streamsFrom(Situation s, String leader) {
+        return s.streaming()
+                && s.local().upstream().filter(it -> it.member().equals(leader)).isPresent();
     }
 
     /** In maintenance mode, the request for a candidate stays in the DCS until it is promoted. */

@@ -1,9 +1,11 @@
 package io.matriarch.engine.decide.rules;
 
 import static io.matriarch.engine.decide.rules.Situations.member;
+import static io.matriarch.engine.model.SampleTerms.sync;
 import static io.matriarch.engine.model.SampleTerms.term;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.ElectionMemory;
 import io.matriarch.engine.decide.state.LeaseWatch;
@@ -104,6 +106,32 @@ class UnfencedPrimaryRulesTest {
 
         assertThat(automatic.message()).contains("Primary (b) is still alive");
         assertThat(manual.message()).contains("Primary (b) is still alive");
+    }
+
+    /** This member is the synchronous standby of b, which has led in maintenance mode. */
+    private static Situations synchronousStandbyOfB(ServerState server) {
+        return besideB(server, Map.of())
+                .configured("synchronous_mode", true)
+                .published("b", 0, "a")
+                .knowing(term(3, "b", Branch.FIRST, sync("b", 0, "a")).withUnfenced(Set.of("b")));
+    }
+
+    @Test
+    void theSynchronousStandbyWaitsForAPrimaryThatResponds() {
+        Decision decision = synchronousStandbyOfB(ServerState.PRIMARY).disconnected().decide();
+
+        assertThat(decision.takesOver()).isFalse();
+        assertThat(decision.message())
+                .contains("b was the leader in maintenance mode and is running as a primary")
+                .contains("start its daemon, or stop its PostgreSQL");
+    }
+
+    @Test
+    void theSynchronousStandbyReplacesAnUnreachablePrimaryOnceItNoLongerStreams() {
+        Situations standby = synchronousStandbyOfB(ServerState.UNKNOWN);
+
+        assertThat(standby.decide().message()).contains("b was the leader in maintenance mode");
+        assertThat(standby.disconnected().decide().takesOver()).isTrue();
     }
 
     @Test
