@@ -1263,6 +1263,22 @@ components:
             standbys: {type: array, items: {type: string}}
             quorum: {type: integer}
         failsafe: {type: array, items: {type: string}, description: The names in the /failsafe key.}
+        saved_keys:
+          description: The /sync and /failsafe keys that members have read while there was no leader.
+          type: array
+          items:
+            type: object
+            required: [term]
+            properties:
+              term: {type: integer, description: The number of the term that the keys belong to.}
+              sync:
+                type: object
+                required: [leader, standbys, quorum]
+                properties:
+                  leader: {type: string}
+                  standbys: {type: array, items: {type: string}}
+                  quorum: {type: integer}
+              failsafe: {type: array, items: {type: string}}
         members:
           description: The members that the leader has seen recently, by name.
           type: object

@@ -1,5 +1,8 @@
 package io.matriarch.engine.codec;
 
+import io.matriarch.engine.model.SavedKeys;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FinalPosition;
@@ -81,6 +84,21 @@ public final class TermCodec {
         term.floor().ifPresent(floor -> values.put("floor", floor.bytes()));
         if (!term.unfenced().isEmpty()) {
             values.put("unfenced", List.copyOf(term.unfenced()));
+        }
+        if (!term.savedKeys().isEmpty()) {
+            values.put("saved_keys", term.savedKeys().stream().map(TermCodec::values).toList());
+        }
+        return values;
+    }
+
+    private static Map<String, Object> values(SavedKeys keys) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("term", keys.term());
+        if (!keys.sync().isEmpty()) {
+            values.put("sync", values(keys.sync()));
+        }
+        if (!keys.failsafe().isEmpty()) {
+            values.put("failsafe", List.copyOf(keys.failsafe()));
         }
         return values;
     }
@@ -210,7 +228,18 @@ public final class TermCodec {
                         fields.text("path"),
                         Duration.ofMillis(fields.integer("lease_ms")),
                         lsn(fields, "floor"),
-                        new TreeSet<>(names(fields, "unfenced"))));
+                        new TreeSet<>(names(fields, "unfenced")),
+                        savedKeys(fields)));
+    }
+
+    private static Set<SavedKeys> savedKeys(Fields term) {
+        Set<SavedKeys> all = new LinkedHashSet<>();
+        for (Fields keys : term.children("saved_keys")) {
+            SyncState sync = keys.object("sync").map(TermCodec::sync).orElse(SyncState.NONE);
+            Set<String> failsafe = Set.copyOf(names(keys, "failsafe"));
+            keys.number("term").ifPresent(number -> all.add(new SavedKeys(number, sync, failsafe)));
+        }
+        return all;
     }
 
     static Optional<Floor> floor(Fields fields) {

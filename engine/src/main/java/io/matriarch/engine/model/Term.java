@@ -1,5 +1,7 @@
 package io.matriarch.engine.model;
 
+import java.util.LinkedHashSet;
+import java.util.Collection;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
@@ -26,6 +28,7 @@ import java.util.TreeSet;
  * @param floor the position of the leader's {@link Floor} on the term's branch, a little while ago
  * @param unfenced the members that may accept writes without a lease, because they have led in
  *     maintenance mode
+ * @param savedKeys what members have read in the DCS without a leader; not part of any revision
  */
 public record Term(
         String systemId,
@@ -39,7 +42,8 @@ public record Term(
         Optional<String> path,
         Duration lease,
         Optional<Lsn> floor,
-        Set<String> unfenced) {
+        Set<String> unfenced,
+        Set<SavedKeys> savedKeys) {
 
     /**
      * The timelines of a term.
@@ -80,6 +84,29 @@ public record Term(
         failsafe = Collections.unmodifiableSortedSet(new TreeSet<>(failsafe));
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         unfenced = Collections.unmodifiableSortedSet(new TreeSet<>(unfenced));
+        Set<SavedKeys> current = new LinkedHashSet<>(savedKeys);
+        current.removeIf(keys -> keys.term() < number);
+        savedKeys = Collections.unmodifiableSet(current);
+    }
+
+    /** A term as its leader records it, without saved keys. */
+    public Term(String systemId, long number, long revision, String leader, Timelines timelines, SyncState sync, SortedSet<String> failsafe, SortedMap<String, Identity> members, Optional<String> path, Duration lease, Optional<Lsn> floor, Set<String> unfenced) {
+        this(systemId, number, revision, leader, timelines, sync, failsafe, members, path, lease, floor, unfenced, Set.of());
+    }
+
+    /** The same revision with these saved keys too, except those of earlier terms. */
+    public Term withSavedKeys(Collection<SavedKeys> more) {
+        if (savedKeys.containsAll(more)) {
+            return this;
+        }
+        Set<SavedKeys> all = new LinkedHashSet<>(savedKeys);
+        all.addAll(more);
+        return new Term(systemId, number, revision, leader, timelines, sync, failsafe, members, path, lease, floor, unfenced, all);
+    }
+
+    /** The highest number that this term or its saved keys have. */
+    public long highestNumber() {
+        return savedKeys.stream().mapToLong(SavedKeys::term).max().orElse(number);
     }
 
     /**
@@ -103,21 +130,21 @@ public record Term(
     public Term overtaking(Term other) {
         int highest = Math.max(timelines.highest, other.timelines.highest);
         return with(new Timelines(timelines.current, highest, timelines.inDcs, timelines.electedAt))
-                .numbered(Math.max(number, other.number) + 1, 0);
+                .numbered(Math.max(highestNumber(), other.highestNumber()) + 1, 0);
     }
 
     /** The same revision with other timelines. */
     public Term with(Timelines next) {
         return new Term(
                 systemId, number, revision, leader, next, sync, failsafe, members, path, lease,
-                floor, unfenced);
+                floor, unfenced, savedKeys);
     }
 
     /** The same revision with other unfenced members. */
     public Term withUnfenced(Set<String> names) {
         return new Term(
                 systemId, number, revision, leader, timelines, sync, failsafe, members, path, lease,
-                floor, names);
+                floor, names, savedKeys);
     }
 
     /** The next revision, with this value of the {@code /sync} key. */
@@ -134,7 +161,8 @@ public record Term(
                 path,
                 lease,
                 floor,
-                unfenced);
+                unfenced,
+                savedKeys);
     }
 
     /** The same facts under another number and revision. */
@@ -151,7 +179,8 @@ public record Term(
                 path,
                 lease,
                 floor,
-                unfenced);
+                unfenced,
+                savedKeys);
     }
 
     /** This term if nothing has changed, and otherwise the changed term as its next revision. */

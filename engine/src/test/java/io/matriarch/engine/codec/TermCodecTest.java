@@ -6,6 +6,8 @@ import static io.matriarch.engine.model.SampleTerms.term;
 import static io.matriarch.engine.model.SampleTerms.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.SavedKeys;
 import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.ArchiveProgress;
@@ -95,6 +97,20 @@ class TermCodecTest {
 
         assertThat(TermCodec.text(term)).contains("\"elected_at\":700", "\"unfenced\":[\"b\"]");
         assertThat(TermCodec.parse(TermCodec.text(term))).contains(term);
+    }
+
+    @Test
+    void savedKeysAreStoredOnlyIfThereAreAny() {
+        Term term =
+                TERM.withSavedKeys(
+                        List.of(
+                                new SavedKeys(TERM.number(), sync("b", 0), Set.of()),
+                                new SavedKeys(TERM.number() + 1, SyncState.NONE, Set.of("b"))));
+
+        assertThat(TermCodec.parse(TermCodec.text(term)).orElseThrow().savedKeys())
+                .hasSize(2)
+                .isEqualTo(term.savedKeys());
+        assertThat(TermCodec.text(TERM)).doesNotContain("saved_keys");
     }
 
     @Test

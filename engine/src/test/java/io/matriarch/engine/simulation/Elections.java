@@ -2,7 +2,6 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -50,10 +49,10 @@ final class Elections implements Observer {
     private final Map<Node, Long> underreportedAt = new HashMap<>();
     private final Set<Node> underreportedAtElection = new HashSet<>();
 
-    /** The members that have not read the DCS while the last revision of the term was there. */
+    /** The members that have not read the DCS while the last leader's term was there. */
     private final Set<Node> missedTerm = new HashSet<>();
 
-    private Optional<Revision> lastRevision = Optional.empty();
+    private Optional<String> lastLeader = Optional.empty();
 
     /** The timeline of the last primary that held the lease and has been judged. */
     private Optional<Timeline> currentBranch = Optional.empty();
@@ -72,9 +71,6 @@ final class Elections implements Observer {
     /** The WAL of each running standby at one time. */
     private record Sample(long at, Map<Node, WalEnd> standbys) {}
 
-    /** The parts of a term that decide who may be elected. */
-    private record Revision(String leader, Optional<String> syncKey, Set<String> failsafeSet) {}
-
     /** The start of a promotion, with the members that did not respond to the winner then. */
     private record Promotion(Node winner, long beganAt, Set<Node> silent) {}
 
@@ -92,16 +88,8 @@ final class Elections implements Observer {
             readBeforeRollback = Map.copyOf(readAt);
             outOfDate = rolledBackAt > 0;
         }
-        Optional<Revision> revision =
-                store.holder()
-                        .map(
-                                name ->
-                                        new Revision(
-                                                name,
-                                                store.text(EntryKind.SYNC),
-                                                store.failsafe()));
-        if (revision.isPresent() && !revision.equals(lastRevision)) {
-            lastRevision = revision;
+        if (store.holder().isPresent() && !store.holder().equals(lastLeader)) {
+            lastLeader = store.holder();
             missedTerm.addAll(cluster.nodes());
         }
         if (store.commitsSlowly()) {

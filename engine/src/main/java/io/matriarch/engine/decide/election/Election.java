@@ -238,11 +238,10 @@ public final class Election {
             return Optional.empty();
         }
         Term term = ballot.recorded().term().orElseThrow();
-        Set<String> missing =
-                new TreeSet<>(
-                        term.sync().voters().isEmpty()
-                                ? List.of(term.leader(), term.sync().leader().orElseThrow())
-                                : term.members().keySet());
+        Set<String> missing = new TreeSet<>(Set.of(term.leader()));
+        for (SyncState set : ballot.recorded().syncSets()) {
+            missing.addAll(set.voters().isEmpty() ? set.leader().stream().toList() : term.members().keySet());
+        }
         ballot.all().stream()
                 .filter(Contender::responds)
                 .map(Contender::name)

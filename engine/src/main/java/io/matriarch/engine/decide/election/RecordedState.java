@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.election;
 
+import io.matriarch.engine.model.SavedKeys;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * What the DCS and the newest known term say together. Either can be out of date: the DCS after a
  * restore, and the term if the members that know a newer one are unreachable. One is ignored only
- * if the timeline history proves that it is older. Otherwise both apply.
+ * if the timeline history proves that it is older. Otherwise both apply, and so do
+ * the term's saved keys.
  *
  * @param term the newest term that this member or a responding member knows
  * @param history the branch in the {@code /history} key
@@ -49,9 +51,9 @@ public record RecordedState(
         return term.isPresent() && !hasStatus && history.isEmpty() && syncKey.isEmpty();
     }
 
-    /** The DCS is empty, and the newest known term was in synchronous mode. */
+    /** The DCS is empty, and the cluster was last known to be in synchronous mode. */
     public boolean hasLostSyncSet() {
-        return isDcsEmpty() && !term.get().sync().isEmpty();
+        return isDcsEmpty() && !syncSets().isEmpty();
     }
 
     /** The DCS has lost a {@code /history} key that a leader has read there. */
@@ -120,9 +122,9 @@ public record RecordedState(
                         .orElse(0));
     }
 
-    /** The synchronous sets that may be in effect. There are two if the sources disagree. */
+    /** The synchronous sets that may be in effect. There are several if sources disagree. */
     public List<SyncState> syncSets() {
-        return inEffect(syncKey, Term::sync).filter(set -> !set.isEmpty()).toList();
+        return inEffect(syncKey, Term::sync, SavedKeys::sync).filter(set -> !set.isEmpty()).toList();
     }
 
     /**
@@ -131,7 +133,7 @@ public record RecordedState(
      * been restored.
      */
     public boolean isConfirmedByEachSource(Predicate<SyncState> condition) {
-        return condition.test(syncKey) && inEffect(syncKey, Term::sync).allMatch(condition);
+        return condition.test(syncKey) && inEffect(syncKey, Term::sync, SavedKeys::sync).allMatch(condition);
     }
 
     /**
@@ -186,14 +188,37 @@ public record RecordedState(
 
     /** Whether every leader that may still run in failsafe mode would ask this member. */
     public boolean isInFailsafeSet(String member) {
-        return inEffect(failsafeKey, Term::failsafe)
+        return inEffect(failsafeKey, Term::failsafe, SavedKeys::failsafe)
                 .allMatch(names -> names.isEmpty() || names.contains(member));
     }
 
-    private <T> Stream<T> inEffect(T inDcs, Function<Term, T> inTerm) {
+    private <T> Stream<T> inEffect(T inDcs, Function<Term, T> inTerm, Function<SavedKeys, T> saved) {
         Stream<T> fromDcs = isDcsOlder() ? Stream.empty() : Stream.of(inDcs);
         Stream<T> fromTerm = isTermOlder() ? Stream.empty() : term.map(inTerm).stream();
-        return Stream.concat(fromDcs, fromTerm).distinct();
+        return Stream.concat(Stream.concat(fromDcs, fromTerm), savedKeys().map(saved)).distinct();
+    }
+
+    /** Saved keys can be newer than the term, so the floor tells best whether the DCS is newer. */
+    private Stream<SavedKeys> savedKeys() {
+        return term.stream()
+                .flatMap(known -> known.savedKeys().stream())
+                .filter(keys -> floorKey.map(it -> it.term() <= keys.term()).orElseGet(() -> !isTermOlder()));
+    }
+
+    /**
+     * The keys of the DCS with the number of their term; empty if they restrict nothing. The known
+     * term can be that of a winner whose {@code /sync} key this read does not show yet.
+     */
+    public Optional<SavedKeys> keysToSave() {
+        if (syncKey.isEmpty() && failsafeKey.isEmpty() || isDcsOlder()) {
+            return Optional.empty();
+        }
+        long ofTerm =
+                term.filter(known -> syncKey.leader().orElse(known.leader()).equals(known.leader()))
+                        .map(Term::number)
+                        .orElse(0L);
+        long number = Math.max(ofTerm, floorKey.map(Floor::term).orElse(0L));
+        return Optional.of(new SavedKeys(number, syncKey, failsafeKey));
     }
 
     /**

@@ -33,7 +33,7 @@ final class TermFacts {
     }
 
     long nextNumber() {
-        long known = memory.newest().map(Term::number).orElse(0L);
+        long known = memory.newest().map(Term::highestNumber).orElse(0L);
         return Math.max(known, s.cluster().status().releasedTerm()) + 1;
     }
 

@@ -1,5 +1,7 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.model.SavedKeys;
+import java.util.List;
 import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.state.BootstrapMemory.Initializing;
 import io.matriarch.engine.decide.state.Memory;
@@ -71,20 +73,29 @@ public final class Terms {
                         systemId.equals(Optional.of(term.systemId()))
                                 && (term.path().isEmpty() || term.path().equals(memory.path()));
         Optional<Term> own = memory.newest().filter(ofThisCluster);
+        List<Term> seen = seenTerms().filter(ofThisCluster).toList();
+        List<SavedKeys> saved =
+                Stream.concat(own.stream(), seen.stream()).flatMap(term -> term.savedKeys().stream()).toList();
         Optional<Term> newer =
-                seenTerms()
-                        .filter(ofThisCluster)
+                seen.stream()
                         .filter(term -> own.isEmpty() || term.isNewerThan(own.get()))
                         .reduce((a, b) -> b.isNewerThan(a) ? b : a);
-        if (newer.isEmpty() && own.isPresent()) {
+        Optional<Term> merged = newer.or(() -> own).map(term -> term.withSavedKeys(saved));
+        if (own.isPresent() && merged.equals(own)) {
             return memory;
         }
         if (own.isPresent() && s.hasOwnTerm() && s.named() && (leadsOwnBranch() || s.promoting())) {
             // No member has led since this term began. The other term is from before, and belongs
-            // to a member that was unreachable during the election.
-            return memory.withNewest(Optional.of(own.get().overtaking(newer.get())));
+            // to a member that was unreachable during the election. Or a member has saved keys
+            // while it saw no leader, and keeps them until it sees a higher number.
+            // The floor in the DCS has the old number, so the term needs a current copy.
+            return memory.withNewest(Optional.of(own.get().overtaking(merged.get())))
+                    .withOwn(new TermMemory.Own(memory.own().floor(), OptionalLong.empty(), memory.own().owesSyncWrite()));
         }
-        return memory.withNewest(newer).withEpoch(OptionalLong.empty());
+        if (own.isPresent() && newer.isEmpty()) {
+            return s.hasOwnTerm() ? memory : memory.withNewest(merged);
+        }
+        return memory.withNewest(merged).withEpoch(OptionalLong.empty());
     }
 
     /** The DCS can lose its state between two reads that lead to only one decision. */
@@ -197,7 +208,17 @@ public final class Terms {
         }
         return next.withNewest(
                 memory.newest()
-                        .map(term -> withPauseOfLeader(term.revisedTo(withOwnPromotion(term)))));
+                        .map(term -> withPauseOfLeader(term.revisedTo(withOwnPromotion(term))))
+                        .map(this::withKeysOfDcs));
+    }
+
+    /** Without the leader's member key, this member may have missed the term's last revision. */
+    private Term withKeysOfDcs(Term term) {
+        boolean leaderless =
+                s.view().isPresent() && s.leaderMember().filter(key -> !key.isBlank()).isEmpty();
+        return leaderless && !s.leading()
+                ? term.withSavedKeys(s.recorded().keysToSave().stream().toList())
+                : term;
     }
 
     /** Only a floor that has risen can wait. */
