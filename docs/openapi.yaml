@@ -1005,6 +1005,9 @@ paths:
             lsn:
               description: The member's WAL position in bytes.
               schema: {type: string}
+            matriarch-member:
+              description: The path and the member of the request, joined by a slash and URL-encoded. Absent if the request lacks either.
+              schema: {type: string, examples: [/service/demo/node2]}
           content: {text/html: {schema: {type: string}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -1711,3 +1714,5 @@ components:
         api_url: {type: string}
         slots: {type: object, additionalProperties: {type: integer}, description: The positions of the leader's replication slots in bytes.}
         lease_ms: {type: integer, minimum: 1, maximum: 20000, description: How long the leader relies on the acknowledgement.}
+        path: {type: string, description: The namespace and scope of the leader's cluster. A member of another cluster refuses.}
+        member: {type: string, description: The member that the request is meant for. Any other member refuses.}

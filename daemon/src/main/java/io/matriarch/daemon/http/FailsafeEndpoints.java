@@ -75,14 +75,22 @@ final class FailsafeEndpoints {
         if (stated != null && reliance.isEmpty()) {
             return now(Response.page(400));
         }
-        return control.failsafe(
-                        new FailsafeQuestion(
-                                leader,
-                                text(body.object().get("conn_url")),
-                                text(body.object().get("api_url")),
-                                slots(body.object().get("slots")),
-                                reliance))
-                .thenApply(this::response);
+        Object path = body.object().get("path");
+        Object member = body.object().get("member");
+        if (path != null && !(path instanceof String)
+                || member != null && !(member instanceof String)) {
+            return now(Response.page(400));
+        }
+        FailsafeQuestion question =
+                new FailsafeQuestion(
+                        leader,
+                        text(body.object().get("conn_url")),
+                        text(body.object().get("api_url")),
+                        slots(body.object().get("slots")),
+                        reliance,
+                        Optional.ofNullable((String) path),
+                        Optional.ofNullable((String) member));
+        return control.failsafe(question).thenApply(reply -> response(question, reply));
     }
 
     private static String text(Object value) {
@@ -110,7 +118,7 @@ final class FailsafeEndpoints {
         return slots;
     }
 
-    private Response response(MemberControl.Reply reply) {
+    private Response response(FailsafeQuestion question, MemberControl.Reply reply) {
         if (reply.status() == OFF) {
             return Response.page(OFF);
         }
@@ -123,7 +131,12 @@ final class FailsafeEndpoints {
                         .flatMap(LocalState::status)
                         .map(PostgresStatus::lastPosition)
                         .filter(lsn -> reply.status() == ACCEPTED && !lsn.isZero());
-        Response response = Response.of(reply);
+        // The HA loop accepts only a request that is meant for this member.
+        Response response =
+                question.recipient()
+                        .filter(any -> reply.status() == ACCEPTED)
+                        .map(me -> Response.of(reply).with(FailsafeQuestion.RECIPIENT_HEADER, me))
+                        .orElseGet(() -> Response.of(reply));
         return position.map(lsn -> response.with("lsn", Long.toString(lsn.bytes())))
                 .orElse(response);
     }

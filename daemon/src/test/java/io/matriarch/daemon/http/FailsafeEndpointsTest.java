@@ -53,6 +53,20 @@ class FailsafeEndpointsTest {
     }
 
     @Test
+    void anAcknowledgementNamesTheMemberThatWasAsked() throws IOException {
+        String body = "{\"name\": \"pg2\", \"path\": \"/service/demo\", \"member\": %s}";
+        try (Api api = failsafe(new Api.Settings())) {
+            HttpResponse<String> answer =
+                    api.send("POST", "/failsafe", body.formatted("\"pg1\""), Map.of());
+
+            assertThat(answer.headers().firstValue("matriarch-member"))
+                    .contains("/service/demo/pg1");
+            assertThat(ask(api).headers().firstValue("matriarch-member")).isEmpty();
+            assertThat(api.call("POST", "/failsafe", body.formatted("1"))).startsWith("400 ");
+        }
+    }
+
+    @Test
     void isOffUnlessTheClusterSaysSo() throws IOException {
         try (Api api = new Api().threeMembers()) {
             assertThat(api.call("POST", "/failsafe", LEADER)).startsWith("502 <!DOCTYPE");

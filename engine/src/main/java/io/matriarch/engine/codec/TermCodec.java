@@ -1,13 +1,11 @@
 package io.matriarch.engine.codec;
 
-import io.matriarch.engine.model.SavedKeys;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FinalPosition;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SavedKeys;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
@@ -15,9 +13,11 @@ import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;

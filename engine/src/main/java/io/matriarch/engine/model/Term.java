@@ -1,9 +1,9 @@
 package io.matriarch.engine.model;
 
-import java.util.LinkedHashSet;
-import java.util.Collection;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -90,8 +90,22 @@ public record Term(
     }
 
     /** A term as its leader records it, without saved keys. */
-    public Term(String systemId, long number, long revision, String leader, Timelines timelines, SyncState sync, SortedSet<String> failsafe, SortedMap<String, Identity> members, Optional<String> path, Duration lease, Optional<Lsn> floor, Set<String> unfenced) {
-        this(systemId, number, revision, leader, timelines, sync, failsafe, members, path, lease, floor, unfenced, Set.of());
+    public Term(
+            String systemId,
+            long number,
+            long revision,
+            String leader,
+            Timelines timelines,
+            SyncState sync,
+            SortedSet<String> failsafe,
+            SortedMap<String, Identity> members,
+            Optional<String> path,
+            Duration lease,
+            Optional<Lsn> floor,
+            Set<String> unfenced) {
+        this(
+                systemId, number, revision, leader, timelines, sync, failsafe, members, path, lease,
+                floor, unfenced, Set.of());
     }
 
     /** The same revision with these saved keys too, except those of earlier terms. */
@@ -101,7 +115,9 @@ public record Term(
         }
         Set<SavedKeys> all = new LinkedHashSet<>(savedKeys);
         all.addAll(more);
-        return new Term(systemId, number, revision, leader, timelines, sync, failsafe, members, path, lease, floor, unfenced, all);
+        return new Term(
+                systemId, number, revision, leader, timelines, sync, failsafe, members, path, lease,
+                floor, unfenced, all);
     }
 
     /** The highest number that this term or its saved keys have. */

@@ -42,13 +42,14 @@ public interface PeerPort {
      * @param agreed it takes no lease for a while
      * @param objection else why not, to be put after its name
      * @param position how far it has received the leader's WAL, if it tells
+     * @param identified the acknowledgement names the cluster and the member that were asked
      */
-    record Word(boolean agreed, String objection, Optional<Lsn> position) {
+    record Word(boolean agreed, String objection, Optional<Lsn> position, boolean identified) {
         /** Silence is no agreement. */
-        public static final Word NONE = new Word(false, "does not respond", Optional.empty());
+        public static final Word NONE = refusal("does not respond");
 
         public static Word refusal(String objection) {
-            return new Word(false, objection, Optional.empty());
+            return new Word(false, objection, Optional.empty(), false);
         }
     }
 }

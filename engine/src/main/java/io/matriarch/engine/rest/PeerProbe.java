@@ -87,7 +87,7 @@ public final class PeerProbe implements PeerPort {
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
         client.get()
                 .sendAsync("POST", apiUrl, "/failsafe", Optional.of(body(question)), budget)
-                .thenApply(PeerProbe::word)
+                .thenApply(response -> word(question, response))
                 .exceptionally(
                         failure -> {
                             LOG.debug(
@@ -106,12 +106,17 @@ public final class PeerProbe implements PeerPort {
         question.slots().forEach((name, position) -> slots.put(name, position.bytes()));
         body.put("slots", slots);
         question.reliance().ifPresent(time -> body.put("lease_ms", time.toMillis()));
+        question.path().ifPresent(path -> body.put("path", path));
+        question.member().ifPresent(name -> body.put("member", name));
         return Json.compact(body);
     }
 
-    private static Word word(RestResponse answer) {
+    private static Word word(FailsafeQuestion question, RestResponse answer) {
         if (answer.status() == OK && answer.body().equals("Accepted")) {
-            return new Word(true, "", answer.header("lsn").flatMap(PeerProbe::position));
+            Optional<String> sender = answer.header(FailsafeQuestion.RECIPIENT_HEADER);
+            Optional<Lsn> position = answer.header("lsn").flatMap(PeerProbe::position);
+            return new Word(
+                    true, "", position, sender.isPresent() && sender.equals(question.recipient()));
         }
         return answer.status() == FAILSAFE_OFF
                 ? Word.refusal("has failsafe_mode off")

@@ -29,6 +29,9 @@ final class ClusterPeers implements PeerPort {
     private final Predicate<String> isAddress;
     private final Map<String, String> logged = new HashMap<>();
 
+    /** What responded in place of a member at its address in the failsafe key. */
+    private final Map<Member, String> strangers = new HashMap<>();
+
     /**
      * @param isAddress whether a name only stands for an address in the configuration
      */
@@ -53,7 +56,45 @@ final class ClusterPeers implements PeerPort {
     @Override
     public void plead(
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
-        port.plead(apiUrl, question, budget, to);
+        Member member =
+                Member.at(question.member().orElseThrow(), Optional.empty(), Optional.of(apiUrl));
+        port.plead(
+                apiUrl,
+                question.inCluster(scope.path()),
+                budget,
+                word -> {
+                    if (word.agreed() && !word.identified()) {
+                        identify(member, budget.dividedBy(2), word, to);
+                    } else {
+                        to.accept(word);
+                    }
+                });
+    }
+
+    /**
+     * Patroni acknowledges without naming itself, so its status must show who it is. That status
+     * needs a query and can be late, which must not stop the primary. The last one then counts.
+     */
+    private void identify(Member member, Duration budget, Word acknowledgement, Consumer<Word> to) {
+        port.probe(
+                member,
+                budget,
+                response -> {
+                    response.ifPresent(
+                            status ->
+                                    strangers.compute(
+                                            member,
+                                            (any, last) ->
+                                                    mismatch(member.name(), status).orElse(null)));
+                    to.accept(
+                            Optional.ofNullable(strangers.get(member))
+                                    .map(
+                                            other ->
+                                                    Word.refusal(
+                                                            "has an address that belongs to "
+                                                                    + other))
+                                    .orElse(acknowledgement));
+                });
     }
 
     private boolean counts(Member member, PeerStatus status) {

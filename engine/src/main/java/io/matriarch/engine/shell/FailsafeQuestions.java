@@ -149,7 +149,7 @@ final class FailsafeQuestions {
 
     private void askMember(String name, String url) {
         if (asked.add(name)) {
-            FailsafeQuestion question = leader.question();
+            FailsafeQuestion question = leader.question().forMember(name);
             Request request = new Request(scheduler.nanos(), question.reliance().orElseThrow());
             peers.plead(url, question, pace(), word -> answered(name, request, word));
         } else {

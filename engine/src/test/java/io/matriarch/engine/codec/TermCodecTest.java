@@ -6,8 +6,6 @@ import static io.matriarch.engine.model.SampleTerms.term;
 import static io.matriarch.engine.model.SampleTerms.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.model.SyncState;
-import io.matriarch.engine.model.SavedKeys;
 import io.matriarch.engine.api.StatusDocument;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.model.ArchiveProgress;
@@ -20,6 +18,8 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.SampleTerms;
+import io.matriarch.engine.model.SavedKeys;
+import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;

@@ -10,6 +10,8 @@ import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.port.FailsafeQuestion;
+import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client against sockets that answer as the peer does, or not at all. */
@@ -166,6 +170,30 @@ class RestClientTest {
         assertThat(probe(probe, Member.named("pg9"))).isEmpty();
         assertThat(probe(probe, at("http://127.0.0.1:1/patroni"))).isEmpty();
         assertThat(probe(probe, at("ftp://127.0.0.1:1/patroni"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "matriarch-member, /service/demo/b, true",
+        "matriarch-member, /service/demo/c, false",
+        "lsn, 17, false"
+    })
+    void aFailsafeAcknowledgementIsIdentifiedByItsHeader(
+            String header, String value, boolean identified) throws Exception {
+        FailsafeQuestion question =
+                new FailsafeQuestion("a", "", "", Map.of(), Optional.empty())
+                        .inCluster("/service/demo")
+                        .forMember("b");
+        CompletableFuture<PeerPort.Word> word = new CompletableFuture<>();
+        try (Peer peer =
+                new Peer(
+                        "HTTP/1.0 200 OK\r\n" + header + ": " + value + "\r\n\r\nAccepted", true)) {
+            new PeerProbe(new Direct(), () -> client)
+                    .plead(peer.url(), question, BUDGET, word::complete);
+
+            assertThat(word.get(60, TimeUnit.SECONDS).agreed()).isTrue();
+            assertThat(word.get().identified()).isEqualTo(identified);
+        }
     }
 
     @Test

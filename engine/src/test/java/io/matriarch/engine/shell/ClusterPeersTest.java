@@ -13,18 +13,30 @@ import io.matriarch.spi.Scope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which responses count as those of a member of this cluster. */
 class ClusterPeersTest implements PeerPort {
-    private String response;
+    private final ClusterPeers peers =
+            new ClusterPeers(this, new Scope("service", "demo"), "address"::equals);
+
+    /** Empty text if the member does not respond. */
+    private String response = "";
+
+    private boolean identified;
+    private FailsafeQuestion sent;
 
     @Override
     public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
-        to.accept(Optional.of(peerStatus(response).orElseThrow()));
+        to.accept(
+                Optional.of(response)
+                        .filter(it -> !it.isEmpty())
+                        .map(it -> peerStatus(it).orElseThrow()));
     }
 
     @Override
@@ -36,7 +48,8 @@ class ClusterPeersTest implements PeerPort {
     @Override
     public void plead(
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
-        to.accept(Word.NONE);
+        sent = question;
+        to.accept(new Word(true, "", Optional.empty(), identified));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -58,10 +71,55 @@ class ClusterPeersTest implements PeerPort {
                         .formatted(name, scope, path);
         List<Boolean> received = new ArrayList<>();
 
-        new ClusterPeers(this, new Scope("service", "demo"), "address"::equals)
-                .probe(Member.named(asked), Duration.ZERO, it -> received.add(it.isPresent()));
+        peers.probe(Member.named(asked), Duration.ZERO, it -> received.add(it.isPresent()));
 
         assertThat(received).containsExactly(counts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b, demo, true", "c, demo, false", "b, test, false"})
+    void anAnonymousAcknowledgementNeedsTheStatusOfThatMember(
+            String name, String scope, boolean counts) {
+        response = patroni(name, scope);
+
+        assertThat(acknowledgementOfB().agreed()).isEqualTo(counts);
+    }
+
+    @Test
+    void withoutAStatusTheLastOneCounts() {
+        assertThat(acknowledgementOfB().agreed()).isTrue();
+
+        response = patroni("b", "test");
+        acknowledgementOfB();
+        response = "";
+        assertThat(acknowledgementOfB().objection())
+                .isEqualTo("has an address that belongs to cluster \"test\"");
+
+        response = patroni("b", "demo");
+        assertThat(acknowledgementOfB().agreed()).isTrue();
+    }
+
+    @Test
+    void anAcknowledgementThatNamesTheMemberNeedsNoStatus() {
+        identified = true;
+        response = patroni("c", "test");
+
+        assertThat(acknowledgementOfB().agreed()).isTrue();
+        assertThat(sent.recipient()).contains("/service/demo/b");
+    }
+
+    private Word acknowledgementOfB() {
+        List<Word> received = new ArrayList<>();
+        FailsafeQuestion question =
+                new FailsafeQuestion("a", "", "", Map.of(), Optional.empty()).forMember("b");
+        peers.plead("http://b:8008/patroni", question, Duration.ZERO, received::add);
+        assertThat(received).hasSize(1);
+        return received.getFirst();
+    }
+
+    private static String patroni(String name, String scope) {
+        return "{\"state\": \"stopped\", \"patroni\": {\"name\": \"%s\", \"scope\": \"%s\"}}"
+                .formatted(name, scope);
     }
 
     private static Optional<PeerStatus> peerStatus(String body) {

@@ -113,7 +113,7 @@ class Meddling implements PostgresPort {
                             FailsafeQuestion question,
                             Duration budget,
                             Consumer<Word> to) {
-                        to.accept(new Word(true, "", Optional.empty()));
+                        to.accept(new Word(true, "", Optional.empty(), true));
                     }
                 };
             }

@@ -140,7 +140,8 @@ final class ModelPeers implements PeerPort {
                             ? new Word(
                                     true,
                                     "",
-                                    Optional.of(new Lsn(peer.server().reportedPosition())))
+                                    Optional.of(new Lsn(peer.server().reportedPosition())),
+                                    !peer.isPeer())
                             : Word.refusal("answers: " + reply.body());
             lane.timer(node.noise("failsafe reply").millis(1, 15), () -> to.accept(word));
         }

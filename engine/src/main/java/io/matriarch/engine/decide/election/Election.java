@@ -240,7 +240,10 @@ public final class Election {
         Term term = ballot.recorded().term().orElseThrow();
         Set<String> missing = new TreeSet<>(Set.of(term.leader()));
         for (SyncState set : ballot.recorded().syncSets()) {
-            missing.addAll(set.voters().isEmpty() ? set.leader().stream().toList() : term.members().keySet());
+            missing.addAll(
+                    set.voters().isEmpty()
+                            ? set.leader().stream().toList()
+                            : term.members().keySet());
         }
         ballot.all().stream()
                 .filter(Contender::responds)

@@ -1,9 +1,9 @@
 package io.matriarch.engine.decide.election;
 
-import io.matriarch.engine.model.SavedKeys;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SavedKeys;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * What the DCS and the newest known term say together. Either can be out of date: the DCS after a
  * restore, and the term if the members that know a newer one are unreachable. One is ignored only
- * if the timeline history proves that it is older. Otherwise both apply, and so do
- * the term's saved keys.
+ * if the timeline history proves that it is older. Otherwise both apply, and so do the term's saved
+ * keys.
  *
  * @param term the newest term that this member or a responding member knows
  * @param history the branch in the {@code /history} key
@@ -124,7 +124,9 @@ public record RecordedState(
 
     /** The synchronous sets that may be in effect. There are several if sources disagree. */
     public List<SyncState> syncSets() {
-        return inEffect(syncKey, Term::sync, SavedKeys::sync).filter(set -> !set.isEmpty()).toList();
+        return inEffect(syncKey, Term::sync, SavedKeys::sync)
+                .filter(set -> !set.isEmpty())
+                .toList();
     }
 
     /**
@@ -133,7 +135,8 @@ public record RecordedState(
      * been restored.
      */
     public boolean isConfirmedByEachSource(Predicate<SyncState> condition) {
-        return condition.test(syncKey) && inEffect(syncKey, Term::sync, SavedKeys::sync).allMatch(condition);
+        return condition.test(syncKey)
+                && inEffect(syncKey, Term::sync, SavedKeys::sync).allMatch(condition);
     }
 
     /**
@@ -192,7 +195,8 @@ public record RecordedState(
                 .allMatch(names -> names.isEmpty() || names.contains(member));
     }
 
-    private <T> Stream<T> inEffect(T inDcs, Function<Term, T> inTerm, Function<SavedKeys, T> saved) {
+    private <T> Stream<T> inEffect(
+            T inDcs, Function<Term, T> inTerm, Function<SavedKeys, T> saved) {
         Stream<T> fromDcs = isDcsOlder() ? Stream.empty() : Stream.of(inDcs);
         Stream<T> fromTerm = isTermOlder() ? Stream.empty() : term.map(inTerm).stream();
         return Stream.concat(Stream.concat(fromDcs, fromTerm), savedKeys().map(saved)).distinct();
@@ -202,7 +206,10 @@ public record RecordedState(
     private Stream<SavedKeys> savedKeys() {
         return term.stream()
                 .flatMap(known -> known.savedKeys().stream())
-                .filter(keys -> floorKey.map(it -> it.term() <= keys.term()).orElseGet(() -> !isTermOlder()));
+                .filter(
+                        keys ->
+                                floorKey.map(it -> it.term() <= keys.term())
+                                        .orElseGet(() -> !isTermOlder()));
     }
 
     /**

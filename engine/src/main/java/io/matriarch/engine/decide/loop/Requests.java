@@ -13,6 +13,7 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Agreement;
+import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.util.Optional;
@@ -207,11 +208,28 @@ final class Requests {
     }
 
     private static Optional<String> objection(Memory memory, Event.FailsafeRequested e) {
+        Optional<String> misdirected = e.situation().flatMap(s -> wrongRecipient(s, e.request()));
+        if (misdirected.isPresent()) {
+            return misdirected;
+        }
         if (e.mayLead()) {
             return Optional.of("Running as a leader");
         }
         return e.situation().isPresent()
                 ? Failsafe.objection(e.situation().get().withMemory(memory), e.request().leader())
                 : Optional.of("The state of PostgreSQL has not been checked yet");
+    }
+
+    /** Addresses get reused. A field that the request lacks is no mismatch. */
+    private static Optional<String> wrongRecipient(Situation s, FailsafeQuestion request) {
+        Optional<String> path = s.memory().terms().path();
+        boolean other =
+                request.member().filter(name -> !name.equals(s.me().name())).isPresent()
+                        || request.path().isPresent() && !request.path().equals(path);
+        return other
+                ? Optional.of(
+                        "This is member \"%s\" of cluster \"%s\""
+                                .formatted(s.me().name(), path.orElse(s.me().scope())))
+                : Optional.empty();
     }
 }

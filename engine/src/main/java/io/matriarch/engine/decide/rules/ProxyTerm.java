@@ -54,8 +54,9 @@ final class ProxyTerm {
                                 new Term.Timelines(
                                         Branch.FIRST, 1, Optional.empty(), Optional.empty()));
         Optional<Term> same =
-                memory.newest().filter(t -> t.leader().equals(leader) && t.idOf(leader).isEmpty())
- .filter(t -> t.savedKeys().isEmpty());
+                memory.newest()
+                        .filter(t -> t.leader().equals(leader) && t.idOf(leader).isEmpty())
+                        .filter(t -> t.savedKeys().isEmpty());
         Term term =
                 new Term(
                         s.local().systemId().orElseThrow(),

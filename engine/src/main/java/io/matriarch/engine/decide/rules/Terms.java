@@ -1,7 +1,5 @@
 package io.matriarch.engine.decide.rules;
 
-import io.matriarch.engine.model.SavedKeys;
-import java.util.List;
 import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.state.BootstrapMemory.Initializing;
 import io.matriarch.engine.decide.state.Memory;
@@ -12,10 +10,12 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.SavedKeys;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -75,7 +75,9 @@ public final class Terms {
         Optional<Term> own = memory.newest().filter(ofThisCluster);
         List<Term> seen = seenTerms().filter(ofThisCluster).toList();
         List<SavedKeys> saved =
-                Stream.concat(own.stream(), seen.stream()).flatMap(term -> term.savedKeys().stream()).toList();
+                Stream.concat(own.stream(), seen.stream())
+                        .flatMap(term -> term.savedKeys().stream())
+                        .toList();
         Optional<Term> newer =
                 seen.stream()
                         .filter(term -> own.isEmpty() || term.isNewerThan(own.get()))
@@ -90,7 +92,11 @@ public final class Terms {
             // while it saw no leader, and keeps them until it sees a higher number.
             // The floor in the DCS has the old number, so the term needs a current copy.
             return memory.withNewest(Optional.of(own.get().overtaking(merged.get())))
-                    .withOwn(new TermMemory.Own(memory.own().floor(), OptionalLong.empty(), memory.own().owesSyncWrite()));
+                    .withOwn(
+                            new TermMemory.Own(
+                                    memory.own().floor(),
+                                    OptionalLong.empty(),
+                                    memory.own().owesSyncWrite()));
         }
         if (own.isPresent() && newer.isEmpty()) {
             return s.hasOwnTerm() ? memory : memory.withNewest(merged);

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How long a member stays out of elections after it has acknowledged a leader. */
 class FailsafeRequestTest {
@@ -36,6 +38,26 @@ class FailsafeRequestTest {
         Memory second = acknowledge(first, Optional.of(Duration.ofSeconds(3)));
 
         assertThat(boundFor(second)).isEqualTo(boundFor(first));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/service/demo, a, true", "/service/demo, c, false", "/rescue/demo, a, false"})
+    void onlyTheMemberThatIsMeantAcknowledges(String path, String member, boolean acknowledges) {
+        Memory started = Memory.START.withTerms(it -> it.withPath(Optional.of("/service/demo")));
+        FailsafeQuestion request =
+                new FailsafeQuestion("b", "", "", Map.of(), Optional.empty())
+                        .inCluster(path)
+                        .forMember(member);
+        Event event =
+                new Event.FailsafeRequested(
+                        1,
+                        request,
+                        standby.settings(),
+                        false,
+                        Optional.of(standby.withMemory(started)));
+
+        assertThat(HaLoop.step(started, event).memory().agreement().isPresent())
+                .isEqualTo(acknowledges);
     }
 
     private Memory acknowledge(Memory memory, Optional<Duration> reliance) {

@@ -53,8 +53,9 @@ class ElectionRulesTest {
         return afterPause("b").publishingPause("b").silentPeer("b").server("b", state);
     }
 
-    private static Situations pausedPrimaryWith(SyncState setInTerm) {
-        return pausedLeaderIs(ServerState.PRIMARY)
+    private static Situations unreachablePrimaryWith(SyncState setInTerm) {
+        return pausedLeaderIs(ServerState.UNKNOWN)
+                .disconnected()
                 .knowing(term(3, "b", Branch.FIRST, setInTerm).withUnfenced(Set.of("b")));
     }
 
@@ -175,34 +176,35 @@ class ElectionRulesTest {
                         Effect.Acquire.class),
                 arguments(
                         713,
-                        "its commits wait for this member",
-                        pausedPrimaryWith(sync("b", 0, "a"))
+                        "it is unreachable, and its commits wait for this member",
+                        unreachablePrimaryWith(sync("b", 0, "a"))
                                 .configured("synchronous_mode", true)
                                 .published("b", 0, "a"),
                         Effect.Acquire.class),
                 arguments(
                         710,
                         "only the term lists this member",
-                        pausedPrimaryWith(sync("b", 0, "a")).configured("synchronous_mode", true),
+                        unreachablePrimaryWith(sync("b", 0, "a"))
+                                .configured("synchronous_mode", true),
                         Void.class),
                 arguments(
                         710,
                         "only the /sync key lists this member",
-                        pausedPrimaryWith(SyncState.NONE)
+                        unreachablePrimaryWith(SyncState.NONE)
                                 .configured("synchronous_mode", true)
                                 .published("b", 0, "a"),
                         Void.class),
                 arguments(
                         710,
                         "its commits wait for c",
-                        pausedPrimaryWith(sync("b", 0, "c"))
+                        unreachablePrimaryWith(sync("b", 0, "c"))
                                 .configured("synchronous_mode", true)
                                 .published("b", 0, "c"),
                         Void.class),
                 arguments(
                         710,
                         "c can acknowledge its commits too",
-                        pausedPrimaryWith(sync("b", 1, "a", "c"))
+                        unreachablePrimaryWith(sync("b", 1, "a", "c"))
                                 .configured("synchronous_mode", "quorum")
                                 .published("b", 1, "a", "c"),
                         Void.class));

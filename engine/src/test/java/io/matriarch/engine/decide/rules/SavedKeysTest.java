@@ -33,7 +33,13 @@ class SavedKeysTest {
     @Test
     void keysAreSavedOnlyWithoutALeader() {
         assertThat(updated(standby(LISTED).published("b", 0))).isEqualTo(SAVED);
-        assertThat(updated(standby(LISTED).published("b", 0).ledBy("b").key("b", "b", "id-b", Optional.of(LISTED)))).isEqualTo(LISTED);
+        assertThat(
+                        updated(
+                                standby(LISTED)
+                                        .published("b", 0)
+                                        .ledBy("b")
+                                        .key("b", "b", "id-b", Optional.of(LISTED))))
+                .isEqualTo(LISTED);
     }
 
     @Test
@@ -52,7 +58,9 @@ class SavedKeysTest {
 
     @Test
     void aSavedFailsafeKeyKeepsAnUnlistedMemberOut() {
-        Term known = term(3, "b").withSavedKeys(List.of(new SavedKeys(3, sync("b", 0), Set.of("b", "c"))));
+        Term known =
+                term(3, "b")
+                        .withSavedKeys(List.of(new SavedKeys(3, sync("b", 0), Set.of("b", "c"))));
 
         assertThat(member().failsafe("a", "b", "c").knowing(known).decide().message())
                 .contains("the /failsafe key does not list");
@@ -70,18 +78,27 @@ class SavedKeysTest {
 
     @Test
     void aMemberAdoptsTheKeysThatAnotherOneHasSaved() {
-        assertThat(updated(standby(LISTED.numbered(3, 7)).key("c", "c", "id-c", Optional.of(SAVED))))
+        assertThat(
+                        updated(
+                                standby(LISTED.numbered(3, 7))
+                                        .key("c", "c", "id-c", Optional.of(SAVED))))
                 .isEqualTo(SAVED.numbered(3, 7));
     }
 
     @Test
     void aLeaderThatIsStillInItsTermTakesAHigherNumber() {
-        Situations primary = member().ledBy("a").leaseProvenBefore(Duration.ZERO).knowing(LISTED).primary();
+        Situations primary =
+                member().ledBy("a").leaseProvenBefore(Duration.ZERO).knowing(LISTED).primary();
         Memory begun = Terms.begin(primary.now());
         Term own = begun.terms().newest().orElseThrow();
-        Term ofStandby = own.withSavedKeys(List.of(new SavedKeys(own.number(), sync("a", 0), Set.of())));
+        Term ofStandby =
+                own.withSavedKeys(List.of(new SavedKeys(own.number(), sync("a", 0), Set.of())));
 
-        Term next = updated(primary.remembering(begun).knowing(own).key("b", "b", "id-b", Optional.of(ofStandby)));
+        Term next =
+                updated(
+                        primary.remembering(begun)
+                                .knowing(own)
+                                .key("b", "b", "id-b", Optional.of(ofStandby)));
 
         assertThat(next.number()).isEqualTo(own.number() + 1);
         assertThat(next.savedKeys()).isEmpty();

@@ -5,11 +5,11 @@ import static io.matriarch.engine.model.SampleTerms.sync;
 import static io.matriarch.engine.model.SampleTerms.term;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.ElectionMemory;
 import io.matriarch.engine.decide.state.LeaseWatch;
 import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
