@@ -17,6 +17,7 @@ import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.RoleChange;
+import io.matriarch.engine.model.SavedKeys;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.SiteLosses;
 import io.matriarch.engine.model.SlotStatus;
@@ -330,9 +331,10 @@ public final class SampleStates {
                         Duration.ofSeconds(30),
                         Optional.of(Lsn.ZERO),
                         Set.of());
+        SavedKeys saved = new SavedKeys(2, term.sync(), Set.of("a"));
         return new ElectionReport(
                 "id",
-                Optional.of(term),
+                Optional.of(term.withSavedKeys(List.of(saved))),
                 Optional.empty(),
                 true,
                 false,

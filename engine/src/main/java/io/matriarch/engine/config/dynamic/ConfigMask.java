@@ -80,7 +80,7 @@ public final class ConfigMask {
             case Map<?, ?> map when PARAMETERS.matcher(path).matches() -> parameters(map);
             case Map<?, ?> map -> section(path + ".", map, known);
             case List<?> items -> items.stream().map(it -> value(path, key, it, known)).toList();
-            case Object any when SECRET_NAME.matcher(key).matches() -> HIDDEN;
+            case Object _ when SECRET_NAME.matcher(key).matches() -> HIDDEN;
             case String text when !known || hasInlineSecret(text) -> HIDDEN;
             default -> value;
         };
