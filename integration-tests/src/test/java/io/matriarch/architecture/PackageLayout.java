@@ -48,7 +48,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             """
                             BootstrapConfig ConfigChange ConfigCheck ConfigException ConfigLoader ConfigMask
                             ConfigText Credentials CtlConfig Declarations DnsCache DynamicConfig EffectiveConfig LockTableSize EncodedText
-                            GucNumber HostPort IpLiteral LocalConfig LogConfig LogFormat NearMiss Places
+                            GucNumber HostPort IpLiteral LocalConfig LogConfig LogFormat NearMiss NewClusterConfig Places
                             PlugIns PostgresConfig PostgresParameters PostgresSettings Problem
                             RestApiConfig Setting ControlledParameters Type WatchdogConfig Words
                             YamlLimits PoolersConfig RestoreConfig YamlText InsecureDcsSetting

@@ -60,7 +60,7 @@ public final class CommitHold {
     static boolean isLeavingPrimary(Situation s) {
         return SynchronousRules.isOn(s)
                 && s.ordered(Order.Shutdown.class)
-                && !s.paused()
+                && !Maintenance.leavesPostgresToOperator(s)
                 && PRIMARY_ROLES.contains(s.local().role());
     }
 
@@ -118,7 +118,9 @@ public final class CommitHold {
         boolean mayHaveShutDownCleanly =
                 lastResponse(s, former)
                         .flatMap(PeerAnswer::status)
-                        .filter(status -> status.patroni() || s.paused())
+                        .filter(
+                                status ->
+                                        status.patroni() || Maintenance.leavesPostgresToOperator(s))
                         .isPresent();
         return MemberState.parse(former.state()).filter(MemberState::isFailure).isEmpty()
                 && (alreadyNamed || shutDownCleanly || mayHaveShutDownCleanly);
