@@ -21,12 +21,15 @@ final class CommitHoldCheck implements Observer, World.Watcher {
     /** A standby is healthy if it has had no fault for this long. */
     private static final long SETTLED = Duration.ofSeconds(40).toNanos();
 
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
     private final Cluster cluster;
     private final World world;
 
     /** When each primary began to accept writes. A primary that need not hold commits is absent. */
     private final Map<Node, Long> openedAt = new HashMap<>();
 
+    private final Map<Node, Long> restApiBlockedAt = new HashMap<>();
     private final Set<Node> writing = new HashSet<>();
     private final Set<Node> promoted = new HashSet<>();
 
@@ -48,6 +51,9 @@ final class CommitHoldCheck implements Observer, World.Watcher {
     @Override
     public void after() {
         for (Node node : cluster.nodes()) {
+            if (node.server().tempo().restApiBlocked) {
+                restApiBlockedAt.put(node, world.nanos());
+            }
             if (node.server().phase() != Server.Phase.PRIMARY) {
                 writing.remove(node);
                 openedAt.remove(node);
@@ -94,6 +100,7 @@ final class CommitHoldCheck implements Observer, World.Watcher {
         return server.phase() == Server.Phase.STANDBY
                 && world.nanos() - server.enteredAt() > SETTLED
                 && !server.isStalled()
+                && world.nanos() - restApiBlockedAt.getOrDefault(standby, NEVER) > SETTLED
                 && WalEnd.of(primary.server()).contains(WalEnd.of(server))
                 && !standby.isHelpless(SETTLED, SETTLED)
                 && !standby.isLeaving()
