@@ -27,9 +27,10 @@ record SingleUserSession(Supplier<Installation> installation, PostmasterTracker 
                     + " -c log_min_error_statement=panic -c lc_messages=C"
                     + " -c pg_stat_statements.track_utility=off -c pgaudit.log=none";
 
-    /** The server's own configuration must not make the statements fail. */
+    /** The server's own configuration must not make the statements fail, or wait for a standby. */
     private static final String UNRESTRICTED =
-            " -c default_transaction_read_only=off -c statement_timeout=0 -c lock_timeout=0";
+            " -c default_transaction_read_only=off -c statement_timeout=0 -c lock_timeout=0"
+                    + " -c synchronous_commit=local";
 
     /**
      * @param statements each on a single line

@@ -144,6 +144,20 @@ public class RestoreTest {
         }
     }
 
+    /** Single-user mode has no standby, so its commits would wait forever. */
+    @Test
+    void aFileThatNamesSynchronousStandbysDoesNotBlockTheBootstrap() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.parameters.put("synchronous_standby_names", "b");
+            reopen(a);
+            a.method = Map.of("command", copying(backup.whole(), a), "no_params", true);
+
+            a.mustRun(new PostgresAction.Bootstrap());
+
+            assertThat(a.sql("SHOW synchronous_standby_names")).isEqualTo("b");
+        }
+    }
+
     /** The copy would take changes from the publisher that the original cluster then never gets. */
     @Test
     void aCopyNeverConnectsToThePublisherOfTheOriginal() throws Exception {
