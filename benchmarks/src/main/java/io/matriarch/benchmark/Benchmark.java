@@ -256,7 +256,7 @@ public final class Benchmark implements Callable<Integer> {
                     new Contestant(
                             product,
                             lab,
-                            new Workload(new WorkloadOptions(), lab, ending),
+                            new Workload(new WorkloadOptions(), Map.of(), lab, ending),
                             ending,
                             new Random(seed),
                             Duration.ofSeconds(LOOP_WAIT),

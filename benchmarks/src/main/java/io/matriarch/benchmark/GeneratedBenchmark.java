@@ -158,7 +158,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
         workload.check();
         if (only.isPresent() && !isSelected(only.get())) {
             throw new LabException(
-                    "--only baseline requires --baseline, and --only patroni excludes --no-peer");
+                    "--only baseline requires --baseline or --baseline-set, and --only patroni excludes --no-peer");
         }
         if (isSelected(Subject.PATRONI) && Environment.peerVersion().isEmpty()) {
             throw new LabException("Patroni is not installed; run dev/patroni, or use --no-peer");
@@ -172,7 +172,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
         return only.orElse(subject) == subject
                 && switch (subject) {
                     case MATRIARCH -> true;
-                    case BASELINE -> baseline.isPresent();
+                    case BASELINE -> baseline.isPresent() || workload.changesBaseline();
                     case PATRONI -> !withoutPatroni;
                 };
     }
@@ -192,7 +192,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
     private void startClusters() throws LabException, InterruptedException {
         Path home = Path.of(System.getProperty("matriarch.home"));
         if (isSelected(Subject.BASELINE)) {
-            start(Subject.BASELINE, Product.MATRIARCH, baseline.orElseThrow());
+            start(Subject.BASELINE, Product.MATRIARCH, baseline.orElse(home));
         }
         if (isSelected(Subject.MATRIARCH)) {
             start(Subject.MATRIARCH, Product.MATRIARCH, home);
@@ -211,16 +211,18 @@ final class GeneratedBenchmark implements Callable<Integer> {
             }
             Lab lab = kind.prepare(product, home);
             Duration loopWait = Duration.ofSeconds(lab.plan().loopWait());
+            Map<String, Object> settings =
+                    subject == Subject.BASELINE ? workload.baselineSettings() : workload.settings();
             clusters.put(
                     subject,
                     new Contestant(
                             product,
                             lab,
-                            new Workload(workload, lab, ending),
+                            new Workload(workload, settings, lab, ending),
                             ending,
                             new Random(),
                             loopWait,
-                            workload.isSynchronous(kind.isGenerated())));
+                            WorkloadOptions.isSynchronous(settings, kind.isGenerated())));
         }
         long since = System.nanoTime();
         clusters.get(subject).start();
@@ -347,7 +349,7 @@ final class GeneratedBenchmark implements Callable<Integer> {
         return new GeneratedResults(
                 Duration.ofSeconds(lease),
                 kind.isGenerated(),
-                workload.isSynchronous(kind.isGenerated()),
+                WorkloadOptions.isSynchronous(workload.settings(), kind.isGenerated()),
                 workload.hasHistory(),
                 idle,
                 outages);

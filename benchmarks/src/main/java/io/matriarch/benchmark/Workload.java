@@ -48,21 +48,26 @@ final class Workload {
             "select pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn()";
 
     private final WorkloadOptions options;
+    private final Map<String, Object> settings;
     private final Lab lab;
     private final Ending ending;
     private final List<Connection> sessions = new ArrayList<>();
     private final List<Long> frozen = new ArrayList<>();
     private long nextPage;
 
-    Workload(WorkloadOptions options, Lab lab, Ending ending) {
+    /**
+     * @param settings the patch for {@code bootstrap.dcs}
+     */
+    Workload(WorkloadOptions options, Map<String, Object> settings, Lab lab, Ending ending) {
         this.options = options;
+        this.settings = settings;
         this.lab = lab;
         this.ending = ending;
     }
 
     /** Adds the settings to the members' files. Call before the daemons start. */
     void configure() throws LabException {
-        Map<String, Object> patch = Map.of("bootstrap", Map.of("dcs", options.settings()));
+        Map<String, Object> patch = Map.of("bootstrap", Map.of("dcs", settings));
         for (LabMember member : lab.members()) {
             Path file = lab.directory().resolve(member.name() + ".yml");
             try {

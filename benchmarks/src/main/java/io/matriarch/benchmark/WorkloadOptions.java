@@ -51,6 +51,14 @@ final class WorkloadOptions {
                             + " postgresql.parameters.wal_compression=on. Can be repeated.")
     private Map<String, String> overrides = new LinkedHashMap<>();
 
+    @Option(
+            names = "--baseline-set",
+            paramLabel = "NAME=VALUE",
+            description =
+                    "Like --set, but only for the baseline. Without --baseline, that is this"
+                            + " build, so one run shows what a setting costs.")
+    private Map<String, String> ofBaseline = new LinkedHashMap<>();
+
     void check() throws LabException {
         if (historyMegabytes < 0 || sessions < 0 || tables < 0) {
             throw new LabException("--history, --sessions and --tables cannot be negative");
@@ -59,9 +67,10 @@ final class WorkloadOptions {
             throw new LabException("--unreplayed requires --history");
         }
         try {
-            settings();
+            baselineSettings();
         } catch (YAMLException e) {
-            throw new LabException("a value of --set is not valid YAML: " + e.getMessage(), e);
+            throw new LabException(
+                    "a value of --set or --baseline-set is not valid YAML: " + e.getMessage(), e);
         }
     }
 
@@ -85,9 +94,9 @@ final class WorkloadOptions {
         return tables;
     }
 
-    /** Whether commits wait for a standby, in a cluster that has this default. */
-    boolean isSynchronous(boolean byDefault) {
-        return !Boolean.FALSE.equals(settings().getOrDefault("synchronous_mode", byDefault));
+    /** Whether commits wait for a standby with these settings, in a cluster with this default. */
+    static boolean isSynchronous(Map<String, Object> settings, boolean byDefault) {
+        return !Boolean.FALSE.equals(settings.getOrDefault("synchronous_mode", byDefault));
     }
 
     /** The patch for {@code bootstrap.dcs}. */
@@ -104,8 +113,22 @@ final class WorkloadOptions {
         if (sessions > 0) {
             parameters.put("max_connections", sessions + SPARE_CONNECTIONS);
         }
-        Map<String, Object> settings = Map.of("postgresql", Map.of("parameters", parameters));
-        for (Map.Entry<String, String> override : overrides.entrySet()) {
+        return patched(Map.of("postgresql", Map.of("parameters", parameters)), overrides);
+    }
+
+    boolean changesBaseline() {
+        return !ofBaseline.isEmpty();
+    }
+
+    /** The same for the baseline. */
+    Map<String, Object> baselineSettings() {
+        return patched(settings(), ofBaseline);
+    }
+
+    private static Map<String, Object> patched(
+            Map<String, Object> original, Map<String, String> changes) {
+        Map<String, Object> settings = original;
+        for (Map.Entry<String, String> override : changes.entrySet()) {
             settings =
                     DynamicConfig.patch(settings, nested(override.getKey(), override.getValue()));
         }
@@ -137,6 +160,7 @@ final class WorkloadOptions {
             parts.add(tables + " tables");
         }
         overrides.forEach((name, value) -> parts.add(name + "=" + value));
+        ofBaseline.forEach((name, value) -> parts.add("baseline with " + name + "=" + value));
         return String.join(", ", parts);
     }
 }

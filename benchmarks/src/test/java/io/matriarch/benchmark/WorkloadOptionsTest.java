@@ -17,6 +17,20 @@ class WorkloadOptionsTest {
         return ((Map<?, ?>) postgresql.get("parameters")).get(name);
     }
 
+    private static boolean isSynchronous(String arguments, boolean byDefault) {
+        return WorkloadOptions.isSynchronous(parse(arguments).settings(), byDefault);
+    }
+
+    @Test
+    void baselineSetChangesOnlyTheBaseline() {
+        WorkloadOptions options = parse("--set ttl=20 --set loop_wait=2 --baseline-set ttl=40");
+
+        assertThat(options.settings()).containsEntry("ttl", 20);
+        assertThat(options.baselineSettings())
+                .containsEntry("ttl", 40)
+                .containsEntry("loop_wait", 2);
+    }
+
     @Test
     void maxWalSizeGrowsWithTheHistorySoThatNoCheckpointStarts() {
         assertThat(parameter("--history", "max_wal_size")).isEqualTo("16384MB");
@@ -36,10 +50,10 @@ class WorkloadOptionsTest {
 
     @Test
     void setDecidesWhetherTheClusterIsSynchronous() {
-        assertThat(parse("--history").isSynchronous(true)).isTrue();
-        assertThat(parse("--history").isSynchronous(false)).isFalse();
-        assertThat(parse("--set synchronous_mode=off").isSynchronous(true)).isFalse();
-        assertThat(parse("--set synchronous_mode=on").isSynchronous(false)).isTrue();
+        assertThat(isSynchronous("--history", true)).isTrue();
+        assertThat(isSynchronous("--history", false)).isFalse();
+        assertThat(isSynchronous("--set synchronous_mode=off", true)).isFalse();
+        assertThat(isSynchronous("--set synchronous_mode=on", false)).isTrue();
     }
 
     @Test
