@@ -178,7 +178,7 @@ public final class ClusterRoleFlow {
 
     /**
      * Refuses or warns if the standby leader still streams from the primary cluster. Of several
-     * hosts only one that takes writes is streamed from; a single one may be anything.
+     * hosts, it streams only from one that accepts writes; a single host may be a standby.
      */
     public static void checkPromotion(ClusterPicture picture, Console console) {
         if (picture.view().leaderMember().filter(ClusterRoleFlow::streams).isEmpty()) {
