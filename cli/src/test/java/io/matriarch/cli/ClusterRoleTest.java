@@ -13,6 +13,8 @@ import java.util.Collections;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code demote-cluster} and {@code promote-cluster}. */
 class ClusterRoleTest {
@@ -136,16 +138,61 @@ class ClusterRoleTest {
         ctl.member("pg1", 15431, "\"state\":\"" + state + "\",\"role\":\"" + role + "\"");
     }
 
-    @Test
-    void aDemotionWarnsOfLogicalSlotsBeforeItAsks() {
+    private void publishLogicalSlot() {
         ctl.key(
                 "status",
                 "{\"optime\":1,\"matriarch_logical_slots\":{\"timeline\":1,\"required\":[\"cdc\"]}}");
+    }
 
-        CtlRun.Result result = ctl.run("n\n", "demote-cluster", "demo", "--host", "127.0.0.1");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "demote-cluster demo --force --host 127.0.0.1",
+                "edit-config demo --force -s standby_cluster.host=127.0.0.1"
+            })
+    void aDemotionIsRefusedWhileTheClusterHasLogicalSlots(String command) {
+        publishLogicalSlot();
+        ctl.naps.add(() -> become("standby_leader", "running"));
+
+        CtlRun.Result result = ctl.run("", command.split(" "));
+
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.err()).contains("logical slot \"cdc\"", "--accept-data-loss");
+        assertThat(ctl.requests).isEmpty();
+    }
+
+    @Test
+    void theOperatorCanAcceptTheLossOfLogicalSlots() {
+        publishLogicalSlot();
+        ctl.naps.add(() -> become("standby_leader", "running"));
+
+        CtlRun.Result result =
+                ctl.run(
+                        "y\n",
+                        "demote-cluster",
+                        "demo",
+                        "--host",
+                        "127.0.0.1",
+                        "--accept-data-loss");
 
         assertThat(result.err()).contains("logical slot \"cdc\"", "miss");
-        assertThat(ctl.requests).isEmpty();
+        assertThat(result.out()).contains("successfully demoted");
+    }
+
+    @Test
+    void aLongDemotionThroughAnArchiveSaysWhatItWaitsFor() {
+        ctl.naps.add(
+                () -> ctl.key("config", "{\"standby_cluster\":{\"restore_command\":\"true\"}}"));
+        for (int look = 0; look < 60; look++) {
+            ctl.naps.add(() -> become("demoted", "stopped"));
+        }
+        ctl.naps.add(() -> become("standby_leader", "running"));
+
+        CtlRun.Result result =
+                ctl.run("y\n", "demote-cluster", "demo", "--restore-command", "true");
+
+        assertThat(result.err()).containsOnlyOnce("until pg1 has archived all its WAL");
+        assertThat(result.code()).isZero();
     }
 
     @Test

@@ -49,6 +49,12 @@ final class DemoteClusterCommand extends CtlCommand {
             description = "Replication slot to use on the primary cluster.")
     private String slot;
 
+    @Option(
+            names = "--accept-data-loss",
+            description =
+                    "Demote although the cluster has logical slots, whose unread changes are lost. --force does not imply this.")
+    private boolean acceptDataLoss;
+
     @Spec private CommandSpec spec;
 
     @Override
@@ -65,7 +71,7 @@ final class DemoteClusterCommand extends CtlCommand {
         put(section, "restore_command", restoreCommand);
         try (CtlSession session = open(cluster.name())) {
             return new ClusterRoleFlow(surroundings(), session, ClusterRoleFlow.Turn.DEMOTE)
-                    .run(Optional.of(section), force.given());
+                    .run(Optional.of(section), force.given(), acceptDataLoss);
         }
     }
 

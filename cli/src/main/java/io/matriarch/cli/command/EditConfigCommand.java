@@ -103,6 +103,9 @@ final class EditConfigCommand extends CtlCommand {
                     && OtherSite.of(after).isEmpty()) {
                 ClusterRoleFlow.checkPromotion(picture, console());
             }
+            if (OtherSite.of(before).isEmpty() && OtherSite.of(after).isPresent()) {
+                ClusterRoleFlow.checkDemotion(picture);
+            }
             if (!Objects.equals(before.get(POSTGRESQL), after.get(POSTGRESQL))) {
                 askLeader(session, picture, after);
             }

@@ -20,7 +20,7 @@ final class PromoteClusterCommand extends CtlCommand {
     Verdict act() throws InterruptedException {
         try (CtlSession session = open(cluster.name())) {
             return new ClusterRoleFlow(surroundings(), session, ClusterRoleFlow.Turn.PROMOTE)
-                    .run(Optional.empty(), force.given());
+                    .run(Optional.empty(), force.given(), false);
         }
     }
 }

@@ -34,6 +34,9 @@ public final class ClusterRoleFlow {
     /** What has not changed is said once a second. */
     private static final int LOOKS_A_LINE = 5;
 
+    /** After 10 s, a demotion through a WAL archive says what it waits for. */
+    private static final int LOOKS_BEFORE_HINT = 50;
+
     private final Surroundings surroundings;
     private final Console console;
     private final CtlSession session;
@@ -65,8 +68,9 @@ public final class ClusterRoleFlow {
     /**
      * @param section the cluster to follow, if there is to be one
      * @param force without a question
+     * @param acceptDataLoss demote although the cluster has logical slots
      */
-    public Verdict run(Optional<Map<String, Object>> section, boolean force)
+    public Verdict run(Optional<Map<String, Object>> section, boolean force, boolean acceptDataLoss)
             throws InterruptedException {
         ClusterPicture picture = session.current();
         Member leader =
@@ -93,8 +97,10 @@ public final class ClusterRoleFlow {
         if (!force && turn == Turn.PROMOTE) {
             checkPromotion(picture, console);
         }
-        if (turn == Turn.DEMOTE) {
+        if (turn == Turn.DEMOTE && acceptDataLoss) {
             warnOfLogicalSlots(picture.view().status().logicalSlots());
+        } else if (turn == Turn.DEMOTE) {
+            checkDemotion(picture);
         }
         boolean mayLoseCommits = turn == Turn.PROMOTE && warnIfPrimaryUnreachable(picture);
         if (!force) {
@@ -132,13 +138,31 @@ public final class ClusterRoleFlow {
                 && picture.settings().otherSite().isPresent() == (turn == Turn.PROMOTE);
     }
 
+    /**
+     * Refuses while the cluster has logical slots. A slot without unread changes counts too,
+     * because it gets some with each write until the primary has stopped.
+     */
+    public static void checkDemotion(ClusterPicture picture) {
+        LogicalSlots slots = picture.view().status().logicalSlots();
+        if (!slots.required().isEmpty()) {
+            throw new CtlError(
+                    lossOf(slots)
+                            + " Stop the writers, let the consumers catch up, and drop the slots."
+                            + " To demote without that, run demote-cluster with --accept-data-loss");
+        }
+    }
+
+    private static String lossOf(LogicalSlots slots) {
+        return "The other cluster does not get the "
+                + LogicalSlots.describe(slots.required())
+                + ", so consumers will miss the changes that they have not read.";
+    }
+
     private void warnOfLogicalSlots(LogicalSlots slots) {
         if (!slots.required().isEmpty()) {
             console.warn(
                     surroundings.clock(),
-                    "The other cluster does not get the "
-                            + LogicalSlots.describe(slots.required())
-                            + ", so consumers will miss the changes that they have not read."
+                    lossOf(slots)
                             + (slots.failover().isEmpty()
                                     ? ""
                                     : " Drop the failover slots first, or their copies on the standbys will retain WAL without end."));
@@ -277,7 +301,19 @@ public final class ClusterRoleFlow {
                 console.line(time + state);
                 said = state;
             }
+            if (look == LOOKS_BEFORE_HINT) {
+                explainWaitForArchive(picture, before);
+            }
             surroundings.nap().take(LOOK);
+        }
+    }
+
+    private void explainWaitForArchive(ClusterPicture picture, String formerPrimary) {
+        if (picture.settings().otherSite().filter(site -> site.hosts().isEmpty()).isPresent()) {
+            console.warn(
+                    surroundings.clock(),
+                    "The demotion waits until %1$s has archived all its WAL; see the log of %1$s. Promoting the other cluster now can lose commits. To undo the demotion, run: matriarchctl promote-cluster %2$s"
+                            .formatted(formerPrimary, session.cluster()));
         }
     }
 }

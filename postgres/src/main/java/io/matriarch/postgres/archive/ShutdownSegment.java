@@ -38,6 +38,8 @@ public final class ShutdownSegment {
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
+    private static final Duration POSTPONEMENT = Duration.ofSeconds(3);
+
     private final Supplier<Installation> installation;
     private final DcsCache dcs;
     private final StoppedSettings settings;
@@ -51,40 +53,57 @@ public final class ShutdownSegment {
 
     /**
      * Archives the segment, and earlier ones that are still waiting, within {@code pg_ctl_timeout}.
-     * Does nothing unless a primary with archiving was shut down cleanly. A failure is only logged:
-     * the server should start anyway, because the other cluster may be able to stream from it.
+     * Does nothing unless a primary with archiving was shut down cleanly.
+     *
+     * @param onlyArchive the clusters do not stream from each other. If they do, a failure is only
+     *     logged, because the other cluster gets the WAL from the started server.
+     * @return why the server must not start yet
      */
-    public void archive(Cancellation cancellation) {
+    public Optional<String> archive(boolean onlyArchive, Cancellation cancellation) {
         String segment = installation.get().control().get("Latest checkpoint's REDO WAL file");
         if (segment == null
                 || !endsTheLatestTimeline()
                 || Files.exists(WalDirectory.status(wal().resolve(segment), "done"))) {
-            return;
+            return Optional.empty();
         }
         try {
-            Optional<String> command = archiveCommand();
-            if (command.isEmpty()) {
-                return;
-            }
-            long deadline =
-                    System.nanoTime() + installation.get().config().pgCtlTimeout().toNanos();
-            SortedSet<String> segments = new TreeSet<>(new OutboxFiles(installation).queue());
-            segments.removeIf(name -> !Files.exists(wal().resolve(name)));
-            segments.add(segment);
-            for (String name : segments) {
-                archive(command.get(), name, deadline, cancellation);
-            }
-            log.info("archived WAL segment {}, which contains the shutdown checkpoint", segment);
+            archiveUpTo(segment, cancellation);
+            return Optional.empty();
         } catch (IOException e) {
-            if (!cancellation.cancelled()) {
-                log.error(
-                        "could not archive the WAL up to the shutdown checkpoint: {}; if the other"
-                                + " cluster replicates only from the archive, archive the segments"
-                                + " up to {} by hand before you promote it",
-                        ErrorText.of(e),
-                        wal().resolve(segment));
+            if (cancellation.cancelled()) {
+                return Optional.empty();
             }
+            String error =
+                    "could not archive the WAL up to the shutdown checkpoint: " + ErrorText.of(e);
+            Path last = wal().resolve(segment);
+            if (!onlyArchive) {
+                log.error(
+                        "{}; if the other cluster replicates only from the archive, archive the segments up to {} by hand before you promote it",
+                        error,
+                        last);
+                return Optional.empty();
+            }
+            // The HA loop repeats the start at once.
+            cancellation.pause(POSTPONEMENT);
+            return Optional.of(
+                    "%s; the other cluster would lack that WAL. Repair archiving, or archive the segments up to %s by hand and create %s"
+                            .formatted(error, last, WalDirectory.status(last, "done")));
         }
+    }
+
+    private void archiveUpTo(String segment, Cancellation cancellation) throws IOException {
+        Optional<String> command = archiveCommand();
+        if (command.isEmpty()) {
+            return;
+        }
+        long deadline = System.nanoTime() + installation.get().config().pgCtlTimeout().toNanos();
+        SortedSet<String> segments = new TreeSet<>(new OutboxFiles(installation).queue());
+        segments.removeIf(name -> !Files.exists(wal().resolve(name)));
+        segments.add(segment);
+        for (String name : segments) {
+            archive(command.get(), name, deadline, cancellation);
+        }
+        log.info("archived WAL segment {}, which contains the shutdown checkpoint", segment);
     }
 
     /** If another member was promoted since, the checkpoint may be past the fork. */

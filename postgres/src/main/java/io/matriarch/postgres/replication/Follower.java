@@ -186,9 +186,13 @@ public final class Follower {
             Cancellation cancellation) {
         Role role = role(upstream);
         if (isDemotedWithItsCluster(role)) {
-            shutdownSegment.archive(cancellation);
+            Optional<String> unarchived =
+                    shutdownSegment.archive(followsOnlyArchive(upstream), cancellation);
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
+            }
+            if (unarchived.isPresent()) {
+                return new ActionResult.NotYet(unarchived.get());
             }
         }
         restoreHistory(cancellation);
@@ -196,6 +200,13 @@ public final class Follower {
                 starter.start(role, Recovery.standbyOf(upstream), timeout, cancellation);
         called(event, role, result);
         return result;
+    }
+
+    private boolean followsOnlyArchive(Optional<Upstream> upstream) {
+        return upstream.filter(Upstream::isOtherSite)
+                .or(() -> installation.get().config().site().map(Upstream::of))
+                .filter(site -> site.connUrl().isEmpty())
+                .isPresent();
     }
 
     /** Without the history, recovery would replay archived WAL past the cluster's switchpoints. */

@@ -14,6 +14,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.clone.UnfinishedCopyTest;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,29 +87,58 @@ class ClusterSwitchoverTest {
     }
 
     @Test
-    void aFailingOrHangingArchiveCommandIsReportedAndTheServerStarts() throws Exception {
-        Path script = Files.writeString(base.resolve("archive.sh"), "true\n");
-        try (Node a = archiving("a", "sh " + script)) {
+    void aDemotedPrimaryStaysStoppedUntilTheArchiveHasAllItsWal() throws Exception {
+        Path script = Files.writeString(base.resolve("archive.sh"), "cp $1 " + archive + "/$2\n");
+        String working = Files.readString(script);
+        try (Node a = archiving("a", "sh " + script + " %p %f");
+                Node b = archiving("b", "true")) {
             a.startTimeout = Duration.ofSeconds(8);
             a.reopen();
             a.mustRun(new PostgresAction.Bootstrap());
-            Map<String, String> reasons =
-                    Map.of("echo disk full; exit 1", "disk full", "sleep 600", "within 8 s");
-            for (Map.Entry<String, String> failure : reasons.entrySet()) {
-                Files.writeString(script, "true\n");
-                stop(a);
-                Files.writeString(script, failure.getKey() + "\n");
-                start(a, ARCHIVE);
-                assertThat(messages())
-                        .anySatisfy(
-                                line ->
-                                        assertThat(line)
-                                                .contains("could not archive")
-                                                .contains("shutdown checkpoint")
-                                                .contains(failure.getValue()));
-                Files.writeString(script, "true\n");
-                a.mustRun(new PostgresAction.Promote(0));
-            }
+            b.mustRun(new PostgresAction.CloneOtherSite(Upstream.otherSite(a.url())));
+            stop(b);
+            start(b, ARCHIVE);
+            Files.writeString(script, "echo disk full; exit 1\n");
+            a.sql("CREATE TABLE t AS SELECT 7 AS x");
+            stop(a);
+
+            assertPostponed(a, "disk full");
+            Files.writeString(script, "sleep 600\n");
+            assertPostponed(a, "within 8 s");
+
+            Files.writeString(script, working);
+            start(a, ARCHIVE);
+            b.mustRun(new PostgresAction.Promote(0));
+            assertThat(b.sql(SUM)).isEqualTo("7");
+        }
+    }
+
+    private static void assertPostponed(Node node, String reason) {
+        assertThat(node.run(new PostgresAction.StartStandby(Optional.of(ARCHIVE), LIMIT, "start")))
+                .isInstanceOfSatisfying(
+                        ActionResult.NotYet.class,
+                        result -> assertThat(result.reason()).contains(reason, ".done"));
+    }
+
+    @Test
+    void aFailingArchiveCommandDoesNotDelayADemotionWithStreaming() throws Exception {
+        try (Node a = archiving("a", "echo disk full; exit 1")) {
+            // The server is its own upstream, so it contacts nothing else.
+            int port = URI.create(a.url()).getPort();
+            a.site =
+                    OtherSite.of(
+                            Map.of("standby_cluster", Map.of("host", "127.0.0.1", "port", port)));
+            a.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            stop(a);
+
+            start(a, Upstream.of(a.site.orElseThrow()));
+
+            assertThat(messages())
+                    .anyMatch(
+                            line ->
+                                    line.contains("could not archive")
+                                            && line.contains("disk full"));
         }
     }
 
