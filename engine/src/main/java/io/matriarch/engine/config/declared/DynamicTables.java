@@ -15,7 +15,7 @@ final class DynamicTables {
             maximum_silence_on_syncnode | integer 1.. s | 5 | immediate lenient advisory | A standby that leaves WAL unconfirmed for this long is not used as a synchronous standby. A new primary holds its commits this long for a standby to connect.
             maximum_lag_on_slot | size | 1GB | immediate | A [replication slot](slots.md) that retains more WAL than this is reported. 0 turns the report off.
             check_timeline | boolean | off | immediate lenient | Do not promote a member that is on an older timeline than the cluster. The bootstrap of an asynchronous cluster turns this on, unless it is set.
-            primary_start_timeout | integer 0.. s | 300 | immediate lenient | How long a crashed primary may take to restart before a failover. 0 fails over immediately.
+            primary_start_timeout | integer 0.. s | 300 | immediate lenient | How long a crashed primary may take to restart before a failover. 0 fails over immediately, unless `crash_handover` is on.
             master_start_timeout | integer 0.. s | | immediate lenient | Old name of `primary_start_timeout`.
             primary_stop_timeout | integer s | 0 | immediate lenient | How long the leader may take to stop PostgreSQL before another member may take over. 0 or less sets no separate limit.
             master_stop_timeout | integer s | | immediate lenient | Old name of `primary_stop_timeout`.

@@ -49,7 +49,7 @@ final class PostgresTables {
             pre_promote | text | | reload false_is_unset | Command to run before a promotion. If it fails, this member is not promoted.
             before_stop | text | | reload false_is_unset | Command to run before PostgreSQL is stopped.
             pg_ctl_timeout | integer 0.. s | 60 | reload lenient | How long to wait for PostgreSQL to start.
-            archive_stall_timeout | integer 1..3600 s | | reload lenient | How long `restore_command` or `archive_command` may transfer no data before the daemon [goes on without the WAL archive](wal-archive.md#an-archive-that-does-not-respond). If it is set, an asynchronous failover does so too.
+            archive_stall_timeout | integer 1..3600 s | | reload lenient | How long `restore_command` or `archive_command` may transfer no data before the daemon [goes on without the WAL archive](wal-archive.md#an-archive-that-does-not-respond).
             use_unix_socket | boolean | off | reload | The daemon connects to its PostgreSQL through the Unix socket.
             use_unix_socket_repl | boolean | off | reload | The daemon uses the Unix socket for replication connections to its PostgreSQL.
             krbsrvname | text | | reload false_is_unset | Kerberos service name.
