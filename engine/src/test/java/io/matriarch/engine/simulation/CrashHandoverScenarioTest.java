@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +89,19 @@ class CrashHandoverScenarioTest {
                         "at 50s: write-history " + megabytes,
                         "after 0s: expect-leader a",
                         "after 1s: crash-backend a",
+                        "after 0s: expect-primary a 11s"));
+    }
+
+    @Test
+    void aStartTimeoutOfZeroLosesNoCommit() {
+        assertPasses(
+                scenario(
+                        "crash_handover=true primary_start_timeout=0",
+                        "",
+                        "at 50s: stall-replication b for 6s",
+                        "after 0s: stall-replication c for 6s",
+                        "after 0s: expect-leader a",
+                        "after 5s: crash-postgres a",
                         "after 0s: expect-primary a 11s"));
     }
 

@@ -53,20 +53,18 @@ final class CrashOutlook {
         String recovery = "it would recover in place, and replay " + replay(walBytes);
         if (s.settings().primaryStartTimeout().isZero()) {
             recovery +=
-                    ". A crash of the postmaster would cause a failover instead, because primary_start_timeout is 0";
+                    s.settings().crashHandover()
+                            ? ". With crash_handover, primary_start_timeout: 0 causes no immediate failover"
+                            : ". A crash of the postmaster would cause a failover instead, because primary_start_timeout is 0";
         }
         CrashChoice choice = CrashChoices.of(s);
         if (choice instanceof CrashChoice.HandOver to && s.settings().crashHandover()) {
-            String sentence =
-                    s.settings().primaryStartTimeout().isZero()
-                            ? "%s would get all its WAL and take over, unless the postmaster crashed: that causes a failover, because primary_start_timeout is 0"
-                            : "%s would get all its WAL and take over, without data loss";
             return new Crash(
                     walBytes,
                     Optional.of(to.successor()),
                     start
-                            + sentence.formatted(to.successor())
-                            + ". Crash recovery would replay "
+                            + to.successor()
+                            + " would get all its WAL and take over, without data loss. Crash recovery would replay "
                             + replay(walBytes)
                             + condition(s, to));
         }

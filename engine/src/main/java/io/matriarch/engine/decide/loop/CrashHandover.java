@@ -140,8 +140,7 @@ final class CrashHandover {
                 && s.handover().isEmpty()
                 && !s.ordered(Order.Shutdown.class)
                 && s.memory().bootstrap().initializing() == Initializing.NO
-                && s.action().filter(it -> !startsStandby(it)).isEmpty()
-                && !StoppedLeader.failsOverAtOnce(s);
+                && s.action().filter(it -> !startsStandby(it)).isEmpty();
     }
 
     /** A fenced leader starts read-only while the DCS is unreachable. */

@@ -28,7 +28,7 @@ final class StoppedLeader {
     static final List<Rule> RULES = List.of(
         Maintenance.RELEASE_WHILE_STOPPED,
         StandbyCluster.START,
-        maybe(605, "The primary crashed and primary_start_timeout is 0: release the lease if another member can take over",
+        maybe(605, "The primary crashed, primary_start_timeout is 0 and crash_handover is off: release the lease if another member can take over",
             StoppedLeader::failsOverAtOnce, StoppedLeader::failOver),
         rule(607, "The primary crashed and still holds the lease: restart it as the primary",
             StoppedLeader::mayRestartPrimary, StoppedLeader::restartPrimary),
@@ -45,8 +45,10 @@ final class StoppedLeader {
 
     private StoppedLeader() {}
 
-    static boolean failsOverAtOnce(Situation s) {
+    /** With {@code crash_handover}, the lease is released only together with all WAL. */
+    private static boolean failsOverAtOnce(Situation s) {
         return hasPrimaryCrashed(s)
+                && !s.settings().crashHandover()
                 && s.settings().primaryStartTimeout().isZero()
                 && Failsafe.bindsOthers(s).isZero();
     }

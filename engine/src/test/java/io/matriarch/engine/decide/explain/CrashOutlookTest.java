@@ -52,6 +52,13 @@ class CrashOutlookTest {
                         running(20 * MB).configured("primary_start_timeout", 0),
                         null,
                         IN_PLACE
+                                + "replay 20.0 MB of WAL. With crash_handover, primary_start_timeout: 0 causes no immediate failover"),
+                arguments(
+                        running(20 * MB)
+                                .configured("crash_handover", false)
+                                .configured("primary_start_timeout", 0),
+                        null,
+                        IN_PLACE
                                 + "replay 20.0 MB of WAL. A crash of the postmaster would cause a failover instead, because primary_start_timeout is 0"));
     }
 

@@ -168,12 +168,23 @@ class CrashHandoverRulesTest {
         assertThat(Decider.decide(s.withMemory(decision.memory())).rule()).isEqualTo(607);
     }
 
+    @Test
+    void aStartTimeoutOfZeroReleasesNoLeaseWithoutTheWal() {
+        Situations leader = crashed().configured("primary_start_timeout", 0);
+        assertThat(leader.decide().message()).contains("handing over to b");
+
+        Situation s = leader.silentPeer("c").now();
+        assertThat(Decider.decide(s.withMemory(Decider.decide(s).memory())).rule()).isEqualTo(607);
+    }
+
     static Stream<Arguments> asWithoutTheSetting() {
         return Stream.of(
                 arguments("the setting is off", crashed().configured("crash_handover", false), 607),
                 arguments(
-                        "primary_start_timeout is 0",
-                        crashed().configured("primary_start_timeout", 0),
+                        "the setting is off and primary_start_timeout is 0",
+                        crashed()
+                                .configured("crash_handover", false)
+                                .configured("primary_start_timeout", 0),
                         605),
                 arguments(
                         "no crash is known", Crashes.crashed(Crashes.facts(false, 1500 * MB)), 607),
