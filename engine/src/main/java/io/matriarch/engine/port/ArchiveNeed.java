@@ -6,8 +6,8 @@ public enum ArchiveNeed {
     NONE,
     /** Only commits that were not acknowledged to a client, or did not wait for a standby. */
     UNACKNOWLEDGED_COMMITS,
-    /** Commits that an asynchronous primary has acknowledged. */
-    ASYNCHRONOUS_COMMITS,
-    /** Any commit, as in a forced failover, a restore or the promotion of a standby cluster. */
+    /** Commits only if the standby, which was the last leader, has been set back to a snapshot. */
+    COMMITS_AFTER_SNAPSHOT,
+    /** Any commit, as in an asynchronous or forced failover, a restore or a cluster promotion. */
     ANY_COMMIT
 }

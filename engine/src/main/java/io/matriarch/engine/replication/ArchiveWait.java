@@ -121,7 +121,7 @@ public sealed interface ArchiveWait {
         public Optional<Duration> timeout(Optional<Duration> configured) {
             return switch (need) {
                 case NONE, UNACKNOWLEDGED_COMMITS -> Optional.of(timeoutOrDefault(configured));
-                case ASYNCHRONOUS_COMMITS -> configured;
+                case COMMITS_AFTER_SNAPSHOT -> configured;
                 case ANY_COMMIT -> Optional.empty();
             };
         }

@@ -27,8 +27,8 @@ class ArchiveWaitTest {
         "NONE, , 0",
         "UNACKNOWLEDGED_COMMITS, , 2000",
         "UNACKNOWLEDGED_COMMITS, 7, 7000",
-        "ASYNCHRONOUS_COMMITS, , -1",
-        "ASYNCHRONOUS_COMMITS, 7, 7000",
+        "COMMITS_AFTER_SNAPSHOT, , -1",
+        "COMMITS_AFTER_SNAPSHOT, 7, 7000",
         "ANY_COMMIT, , -1",
         "ANY_COMMIT, 7, -1"
     })

@@ -22,14 +22,15 @@ import java.util.regex.Pattern;
 record CutoverMark(Instant at, int replaced, Instant dataAsOf) {
     private static final Pattern MARK =
             Pattern.compile(
-                    "; restore at (\\S+) replaced timeline (\\d{1,9}) with data as of (\\S+)$");
+                    HistoryLine.RESTORE_MARK
+                            + "(\\S+) replaced timeline (\\d{1,9}) with data as of (\\S+)$");
 
     /** PostgreSQL's reason after a recovery to a time. */
     private static final Pattern TIME_TARGET = Pattern.compile("(?:before|after) (\\d{4}-.+)");
 
     String text() {
-        return "; restore at %s replaced timeline %d with data as of %s"
-                .formatted(at, replaced, dataAsOf);
+        return HistoryLine.RESTORE_MARK
+                + "%s replaced timeline %d with data as of %s".formatted(at, replaced, dataAsOf);
     }
 
     /**

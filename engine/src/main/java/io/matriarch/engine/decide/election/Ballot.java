@@ -39,6 +39,7 @@ public record Ballot(
      * @param synchronous {@code synchronous_mode} is on or quorum, or was before the DCS lost it
      * @param standbyCluster the primary cluster has the WAL that the members lack
      * @param checkTimeline {@code check_timeline}
+     * @param restoredFrom the timeline from which the last restore has forked; zero without one
      * @param maximumLag {@code maximum_lag_on_failover}
      * @param leaderPosition the position that the last leader published; zero if unknown
      * @param currentSite the site of the last leader
@@ -47,6 +48,7 @@ public record Ballot(
             boolean synchronous,
             boolean standbyCluster,
             boolean checkTimeline,
+            int restoredFrom,
             long maximumLag,
             Lsn leaderPosition,
             Optional<String> currentSite) {}
@@ -54,7 +56,7 @@ public record Ballot(
     /**
      * What a former leader published in its handover.
      *
-     * @param isLastTerm it was a crash handover, and no later term is known
+     * @param isLastTerm no later term is known
      * @param leaderResponds that leader responds, and still has its data
      */
     public record Handover(FinalPosition release, boolean isLastTerm, boolean leaderResponds) {}

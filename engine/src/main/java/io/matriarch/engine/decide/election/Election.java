@@ -61,12 +61,19 @@ public final class Election {
             return complete ? ArchiveNeed.UNACKNOWLEDGED_COMMITS : ArchiveNeed.ANY_COMMIT;
         }
         if (complete) {
-            return ArchiveNeed.NONE;
+            // In maintenance mode, the operator can start a primary again after its shutdown.
+            boolean mayHaveGoneOn =
+                    !reachesFinalPosition(share(me))
+                            && ballot.handover().orElseThrow().release().successor().isEmpty();
+            return mayHaveGoneOn ? ArchiveNeed.UNACKNOWLEDGED_COMMITS : ArchiveNeed.NONE;
         }
-        return !ballot.syncSets().isEmpty()
-                        && ballot.syncSets().stream().noneMatch(set -> set.voters().isEmpty())
-                ? ArchiveNeed.UNACKNOWLEDGED_COMMITS
-                : ArchiveNeed.ASYNCHRONOUS_COMMITS;
+        if (!ballot.syncSets().isEmpty()
+                && ballot.syncSets().stream().noneMatch(set -> set.voters().isEmpty())) {
+            return ArchiveNeed.UNACKNOWLEDGED_COMMITS;
+        }
+        boolean ledLast =
+                ballot.recorded().lastLeader().equals(Optional.of(me.name())) && !hasOtherData(me);
+        return ledLast ? ArchiveNeed.COMMITS_AFTER_SNAPSHOT : ArchiveNeed.ANY_COMMIT;
     }
 
     /** With a synchronous set, only the final position in the floor proves that. */
@@ -101,7 +108,7 @@ public final class Election {
             return new Verdict.Blocked(obstacle.get());
         }
         if (isChosenByOperator()) {
-            return new Verdict.Lead(Optional.empty());
+            return fetchOrLead();
         }
         Optional<Obstacle> lossNow = dataLoss(share(me));
         Optional<Verdict> deferral = deferral(lossNow);
@@ -117,6 +124,18 @@ public final class Election {
                 .or(() -> best.filter(any -> lossNow.isPresent()))
                 .<Verdict>map(Verdict.CatchUp::new)
                 .orElseGet(() -> new Verdict.Lead(best));
+    }
+
+    /** The operator accepts data loss, but not that of WAL which this member can fetch in time. */
+    private Verdict fetchOrLead() {
+        if (!current.standingOf(me).onBranch() || !canFetch()) {
+            return new Verdict.Lead(Optional.empty());
+        }
+        return catchUpSources()
+                .filter(source -> !ballot.catchUpOver().contains(source.name()))
+                .findFirst()
+                .<Verdict>map(Verdict.CatchUp::new)
+                .orElseGet(() -> new Verdict.Lead(catchUpSources().findFirst()));
     }
 
     // ---- 1. No other primary
@@ -141,7 +160,10 @@ public final class Election {
         if (!current.standingOf(member).onBranch() && !ballot.policy().standbyCluster()) {
             return Optional.of(new Obstacle.AbandonedBranch(member.timeline(), newest));
         }
-        return ballot.policy().checkTimeline() && member.timeline() < newest
+        // A member that has missed the cutover of a restore has the data that was given up.
+        boolean missedRestore =
+                member.timeline() > 0 && member.timeline() <= ballot.policy().restoredFrom();
+        return (ballot.policy().checkTimeline() || missedRestore) && member.timeline() < newest
                 ? Optional.of(new Obstacle.OlderTimeline(member.timeline(), newest))
                 : Optional.empty();
     }

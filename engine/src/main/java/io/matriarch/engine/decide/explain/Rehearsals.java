@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.explain;
 
+import io.matriarch.engine.decide.loop.Decider;
 import io.matriarch.engine.decide.loop.HaState;
 import io.matriarch.engine.decide.loop.Switchover;
 import io.matriarch.engine.decide.rules.Candidates;
@@ -16,10 +17,12 @@ import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SyncSites;
+import io.matriarch.engine.port.PostgresAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -176,26 +179,38 @@ public final class Rehearsals {
         List<Prospect> prospects =
                 runners.stream().filter(one -> one.name().equals(candidate)).toList();
         boolean possible = prospects.stream().anyMatch(Prospect::first);
-        return possible
-                ? new Rehearsal(
-                        true,
-                        "there is no leader; "
-                                + candidate
-                                + " would acquire the leader lease and be promoted",
-                        missing(prospects),
-                        lossWithoutLeader(candidate, missing(prospects)) + unloggedTables(),
-                        prospects)
-                : refused(candidate + " would not acquire the leader lease", prospects);
+        if (!possible) {
+            return refused(candidate + " would not acquire the leader lease", prospects);
+        }
+        Optional<PostgresAction.FetchWal> fetch =
+                Decider.decide(new Viewpoint(here, cluster).withoutLeader(candidate, Set.of()))
+                        .walFetch();
+        Optional<String> source = fetch.map(it -> it.source().name());
+        OptionalLong missing =
+                fetch.map(it -> Foresight.end(here, cluster).minus(it.target().end()))
+                        .map(bytes -> OptionalLong.of(Math.max(0, bytes)))
+                        .orElseGet(() -> missing(prospects));
+        return new Rehearsal(
+                true,
+                "there is no leader; %s would %sacquire the leader lease and be promoted"
+                        .formatted(
+                                candidate,
+                                source.map("fetch the WAL that it lacks from %s, "::formatted)
+                                        .orElse("")),
+                missing,
+                lossWithoutLeader(candidate, source, missing) + unloggedTables(),
+                prospects);
     }
 
     /** The former leader can have written more than it published. */
-    private String lossWithoutLeader(String candidate, OptionalLong missing) {
+    private String lossWithoutLeader(
+            String candidate, Optional<String> source, OptionalLong missing) {
         String amount =
-                "the WAL that the candidate has not received, at least %d bytes; the former leader may have written more"
-                        .formatted(missing.orElse(0));
+                "the WAL that %s has not received, at least %d bytes; the former leader may have written more"
+                        .formatted(source.orElse("the candidate"), missing.orElse(0));
         return Foresight.prospects(here, here.cluster().requesting(Optional.empty()), List.of())
                 .stream()
-                .filter(prospect -> prospect.name().equals(candidate))
+                .filter(prospect -> prospect.name().equals(source.orElse(candidate)))
                 .flatMap(prospect -> prospect.reasons().stream())
                 .filter(reason -> reason.kind() == Reason.Kind.SYNCHRONOUS)
                 .findFirst()

@@ -55,11 +55,18 @@ public record Decision(
 
     /** This member has won the election, and first fetches the WAL that it lacks. */
     public boolean fetchesWal() {
-        return effects.stream()
-                .anyMatch(
-                        effect ->
-                                effect instanceof Effect.Start start
-                                        && start.action() instanceof PostgresAction.FetchWal);
+        return walFetch().isPresent();
+    }
+
+    /** The catch-up that this decision starts. */
+    public Optional<PostgresAction.FetchWal> walFetch() {
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Start start
+                    && start.action() instanceof PostgresAction.FetchWal fetch) {
+                return Optional.of(fetch);
+            }
+        }
+        return Optional.empty();
     }
 
     /**

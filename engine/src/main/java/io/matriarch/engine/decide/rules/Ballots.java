@@ -13,6 +13,7 @@ import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
@@ -147,10 +148,19 @@ public final class Ballots {
                         || s.recorded().hasLostSyncSet() && StandbyCluster.allowsWrites(s),
                 !StandbyCluster.allowsWrites(s),
                 s.checksTimelines(),
+                restoredFrom(s),
                 s.settings().maximumLagOnFailover(),
                 s.cluster().status().optime(),
                 // A repeated election must not undo a switchover, whose request is cleared by then.
                 s.leading() ? s.me().placement().site() : s.cluster().status().currentSite());
+    }
+
+    private static int restoredFrom(Situation s) {
+        return s.cluster().history().orElse(List.of()).stream()
+                .filter(line -> line.isRestore() && StandbyCluster.allowsWrites(s))
+                .mapToInt(HistoryLine::timeline)
+                .max()
+                .orElse(0);
     }
 
     /** This member's WAL, measured against the current branch. */

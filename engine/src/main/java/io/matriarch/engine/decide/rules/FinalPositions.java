@@ -74,9 +74,9 @@ public final class FinalPositions {
     }
 
     static Optional<Ballot.Handover> forBallot(Situation s) {
-        boolean endedLastTerm = CrashReleases.ofLastTerm(s).isPresent();
+        long lastTerm = s.term().map(Term::number).orElse(0L);
         return published(s)
-                .map(it -> new Ballot.Handover(it, endedLastTerm, leaderResponds(s, it)));
+                .map(it -> new Ballot.Handover(it, it.term() >= lastTerm, leaderResponds(s, it)));
     }
 
     private static boolean leaderResponds(Situation s, FinalPosition release) {

@@ -213,7 +213,24 @@ class ElectionTest {
                         "before a switchover",
                         of(A, AHEAD).request("b", "a"),
                         new Verdict.CatchUp(AHEAD)),
-                arguments("not before a manual failover", of(A, AHEAD).request(null, "a"), LEAD),
+                arguments(
+                        "before a manual failover",
+                        of(A, AHEAD).request(null, "a"),
+                        new Verdict.CatchUp(AHEAD)),
+                arguments(
+                        "a manual failover goes on after the timeout, whatever it lacks",
+                        of(A, AHEAD).key(sync("c", 0, "b")).request(null, "a").catchUpOver(),
+                        new Verdict.Lead(Optional.of(AHEAD))),
+                arguments(
+                        "a manual failover to a diverged member does not wait",
+                        of(standby("a", 1100), standby("b", SECOND, 1050))
+                                .history(SECOND)
+                                .request(null, "a"),
+                        LEAD),
+                arguments(
+                        "nor does one to a member with an unknown position",
+                        of(stopped("a"), AHEAD).request(null, "a"),
+                        LEAD),
                 arguments(
                         "not from an unreachable member",
                         of(A, unreachable("b", 1100)).deferralOver(),
@@ -412,13 +429,23 @@ class ElectionTest {
     static Stream<Arguments> archiveNeed() {
         SyncState onlyA = sync("c", 0, "a");
         return Stream.of(
-                arguments("asynchronous", of(A), ArchiveNeed.ASYNCHRONOUS_COMMITS),
+                arguments("asynchronous", of(A), ArchiveNeed.ANY_COMMIT),
+                arguments("a crash handover", of(A).handedOver("a", 1000, true), ArchiveNeed.NONE),
+                arguments(
+                        "an asynchronous switchover",
+                        of(A).handedOver(null, 1000, true),
+                        ArchiveNeed.UNACKNOWLEDGED_COMMITS),
+                arguments(
+                        "the last leader",
+                        of(standby("c", 1000)).termSet(sync("c", 0)),
+                        ArchiveNeed.COMMITS_AFTER_SNAPSHOT),
+                arguments(
+                        "the last leader with other data",
+                        of(withOtherData(standby("c", 1000))).termSet(sync("c", 0)),
+                        ArchiveNeed.ANY_COMMIT),
                 arguments(
                         "the listed standby", of(A).key(onlyA), ArchiveNeed.UNACKNOWLEDGED_COMMITS),
-                arguments(
-                        "no standby was listed",
-                        of(A).key(sync("a", 0)),
-                        ArchiveNeed.ASYNCHRONOUS_COMMITS),
+                arguments("no standby was listed", of(A).key(sync("a", 0)), ArchiveNeed.ANY_COMMIT),
                 arguments(
                         "the final position",
                         of(A).key(onlyA).finalPosition(1000),
@@ -513,14 +540,20 @@ class ElectionTest {
             return this;
         }
 
-        /** The crashed leader c has given its WAL up to this position to the successor. */
+        /**
+         * The leader c has handed over at this position. It names a successor only after a crash.
+         */
         BallotBuilder handedOver(String successor, long position, boolean leaderResponds) {
             WalPosition end = new WalPosition(Branch.FIRST, new Lsn(position));
             handover =
                     Optional.of(
                             new Ballot.Handover(
                                     new FinalPosition(
-                                            1, "c", Optional.empty(), Optional.of(successor), end),
+                                            1,
+                                            "c",
+                                            Optional.empty(),
+                                            Optional.ofNullable(successor),
+                                            end),
                                     true,
                                     leaderResponds));
             return this;
@@ -589,6 +622,7 @@ class ElectionTest {
                             synchronous,
                             standbyCluster,
                             checkTimeline,
+                            0,
                             MAXIMUM_LAG,
                             new Lsn(leaderPosition),
                             Optional.empty()),

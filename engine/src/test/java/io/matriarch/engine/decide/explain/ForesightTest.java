@@ -376,7 +376,10 @@ class ForesightTest {
                         .peer("c", false, END - 73_400_320, Map.of());
         Rehearsal forced = rehearse(leaderless, null, "c");
         assertThat(forced.possible()).isTrue();
-        assertThat(forced.atRisk()).isEqualTo(OptionalLong.of(73_400_320));
+        assertThat(forced.atRisk()).isEqualTo(OptionalLong.of(0));
+        assertThat(forced.sentence()).contains("c would fetch the WAL that it lacks from a");
+        assertThat(rehearse(leaderless.standby(1000), null, "c").atRisk())
+                .isEqualTo(OptionalLong.of(73_400_320));
         Rehearsal refused =
                 rehearse(leaderless.peer("c", false, END, Map.of("nofailover", true)), null, "c");
         assertThat(refused.possible()).isFalse();

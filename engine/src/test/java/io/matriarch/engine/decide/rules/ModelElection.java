@@ -158,6 +158,7 @@ final class ModelElection {
                         bounds.synchronous(),
                         false,
                         false,
+                        0,
                         Long.MAX_VALUE,
                         Lsn.ZERO,
                         Optional.empty());

@@ -17,6 +17,8 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.HealthProbe;
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.ServerState;
@@ -49,6 +51,28 @@ class SuccessionTest {
 
     private static Check anybody(Situations leader) {
         return new Candidates(leader.now()).anybody(Optional.empty());
+    }
+
+    /** The member was down during the cutover, and the others are down now. */
+    @Test
+    void aMemberWithTheDataThatARestoreGaveUpIsNotPromoted() {
+        Situations returned = member().standby(1000).optime(600).silentPeer("b").silentPeer("c");
+        String target = "before 2026-11-23 01:00:00+00";
+        String mark =
+                "; restore at 2026-11-23T01:30:00Z replaced timeline 1 with data as of 2026-11-23T01:00:00Z";
+
+        assertThat(returned.history(forkedAt500(target)).decide().effects()).contains(ACQUIRE);
+
+        returned.history(forkedAt500(target + mark));
+        assertThat(returned.decide().effects()).doesNotContain(ACQUIRE);
+        assertThat(returned.decide().message()).contains("behind last known cluster timeline 2");
+        assertThat(returned.requested(Optional.empty(), Optional.of("a")).decide().effects())
+                .contains(ACQUIRE);
+    }
+
+    private static List<HistoryLine> forkedAt500(String reason) {
+        return List.of(
+                new HistoryLine(1, new Lsn(500), reason, Optional.empty(), Optional.empty()));
     }
 
     @Test
