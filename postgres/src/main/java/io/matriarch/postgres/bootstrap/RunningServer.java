@@ -41,6 +41,15 @@ public record RunningServer(
 
     private static final String INVALID_ENCODING = "22021|22P05";
 
+    /**
+     * A daemon passes its scope on the command line. A server that has it from the daemon's files
+     * was started by hand, as a restored backup is, and would join the original cluster with that
+     * scope.
+     */
+    private static final String HAS_INHERITED_NAME =
+            "SELECT source = 'configuration file' AND (pg_stat_file('patroni.dynamic.json', true)).size IS NOT NULL"
+                    + " FROM pg_settings WHERE name = 'cluster_name'";
+
     private static final String SETTINGS =
             "SELECT name, "
                     + Sql.bytesOf("current_setting(name)")
@@ -86,6 +95,9 @@ public record RunningServer(
                 while (rows.next()) {
                     settings.put(rows.getString(1), LosslessText.decode(rows.getBytes(2)));
                 }
+            }
+            if ("t".equals(text(statement, HAS_INHERITED_NAME))) {
+                settings.remove("cluster_name");
             }
             // YAML cannot hold such a value. It stays in effect through the server's own files.
             settings.values().removeIf(value -> !isUnicode(value));
