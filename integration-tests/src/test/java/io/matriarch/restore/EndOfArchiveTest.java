@@ -105,6 +105,29 @@ class EndOfArchiveTest {
     }
 
     @Test
+    void doesNotRebuildOnTheTimelineOfATestCopy() throws Exception {
+        Node node = lab.start(LabBackupTool.COMMAND, 15, 1);
+        lab.on(
+                node,
+                """
+                pg_basebackup -U replicator -c fast -N -D copy -T $PWD/node1-space=$PWD/copy-space
+                touch copy/standby.signal
+                trap 'pg_ctl stop -D copy' EXIT
+                pg_ctl start -D copy -l copy.log -o "-c listen_addresses= -c unix_socket_directories=$PWD/copy"
+                pg_ctl promote -D copy
+                """);
+        node.execute("insert into orders values (1001)");
+        lab.archive(node);
+        lab.loseAllNodes();
+        lab.startEmptyMembers();
+
+        assertThat(lab.restore("--to-end", "--promote").fail())
+                .contains("timeline 2 can belong to a test copy", "does not contain: 1.");
+        lab.restore("--to-end", "--timeline=1", "--promote").succeed();
+        assertThat(node.value(ORDERS)).isEqualTo("1001");
+    }
+
+    @Test
     void doesNotPromoteAfterTheArchiveHasGrown() throws Exception {
         Node node = lab.start(LabBackupTool.COMMAND, 15, 1);
         lab.archive(node);

@@ -189,8 +189,12 @@ class RestoredDataTest {
                 .contains("raise max_prepared_transactions from 0 to 1");
         assertThat(node.postmaster()).isEqualTo(postmaster);
         lab.members.configure(Map.of("parameters", Map.of("max_prepared_transactions", 1)));
-        lab.restore("--promote").succeed();
+        assertThat(lab.restore("--promote").succeed())
+                .contains("UPDATE cron.job SET active = true WHERE jobid IN (1)");
         assertThat(node.value("select subenabled from pg_subscription")).isEqualTo("f");
+        assertThat(node.value("select active from cron.job")).isEqualTo("f");
+        // The election reads this mark, to keep out a member that has missed the cutover.
+        assertThat(node.request("GET", "/history", "").body()).contains("; restore at ");
 
         // The PREPARE record is now in the WAL file with the switchpoint, and so is this target.
         lab.restore("--finish").succeed();

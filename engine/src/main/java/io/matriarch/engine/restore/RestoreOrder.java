@@ -84,7 +84,7 @@ public record RestoreOrder(
     }
 
     /** Whether the host must fetch a backup and replay WAL. */
-    boolean recovers() {
+    public boolean recovers() {
         return goal == Goal.RECOVER || goal == Goal.PROMOTE && !cutover.hasSwitched();
     }
 

@@ -217,8 +217,9 @@ final class RecoveringServer {
         if (PostgresFeature.ARCHIVE_LIBRARY.isIn(installation.get().directory().major())) {
             settings.add("archive_library=");
         }
-        // The subscriptions are still enabled when the recovery ends.
+        // The subscriptions and pg_cron jobs are still enabled when the recovery ends.
         settings.add("max_logical_replication_workers=0");
+        settings.add("cron.max_running_jobs=0");
         settings.add("logging_collector=off");
         settings.add("log_destination=stderr");
         settings.add("log_line_prefix=");

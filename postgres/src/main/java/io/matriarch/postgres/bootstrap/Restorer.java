@@ -56,8 +56,9 @@ final class Restorer {
             lifecycle.report(ServerLifecycle.Event.BOOTSTRAP_RECOVERY_BEGUN);
             server.recover(archive, cancellation);
         }
-        new CopiedSubscriptions(new SingleUserSession(installation, tracker))
-                .disable(files.configured(), cancellation);
+        SingleUserSession session = new SingleUserSession(installation, tracker);
+        new CopiedSubscriptions(session).disable(files.configured(), cancellation);
+        new CronJobs(session, files.configured(), cancellation).deactivate();
         Optional<String> missing =
                 new Accounts(installation, tracker, files)
                         .make(Accounts.Existing.RENEWED, files.configured(), cancellation);

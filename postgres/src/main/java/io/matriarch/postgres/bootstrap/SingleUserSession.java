@@ -37,8 +37,16 @@ record SingleUserSession(Supplier<Installation> installation, PostmasterTracker 
      */
     Commands.Result run(List<String> statements, Path file, Cancellation cancellation)
             throws IOException {
+        return run("postgres", statements, file, cancellation);
+    }
+
+    /** The same in this database. */
+    Commands.Result run(
+            String database, List<String> statements, Path file, Cancellation cancellation)
+            throws IOException {
         Map<String, String> environment = new HashMap<>(tracker.staleOwner());
         environment.put("LC_ALL", "C");
+        environment.put("PGDATABASE", database);
         Path script =
                 installation.get().dataPath().resolve("matriarch.accounts." + System.nanoTime());
         List<String> words =
@@ -50,7 +58,7 @@ record SingleUserSession(Supplier<Installation> installation, PostmasterTracker 
                                 "exec <\"$1\" && rm -f \"$1\" && shift && exec \"$0\" --single \"$@\""
                                         + QUIET
                                         + UNRESTRICTED
-                                        + " postgres",
+                                        + " \"$PGDATABASE\"",
                                 installation.get().tool("postgres"),
                                 script.toString(),
                                 "-D",

@@ -129,6 +129,9 @@ public final class MemberRestore {
             case REPLAY -> replay(order, warnings);
             case PREPARE -> {
                 live.requireReplay(order);
+                if (order.recovers() && !order.acceptsDataLoss()) {
+                    recovery(warnings).requireOwnTimeline(order.target());
+                }
                 if (order.restoresToEnd()) {
                     missingCommits(order, warnings)
                             .checkBeforeCutover(

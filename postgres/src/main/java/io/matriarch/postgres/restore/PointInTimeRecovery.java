@@ -160,8 +160,7 @@ record PointInTimeRecovery(
     /** Empty if the operator or the DCS has named the timeline, or if the archive has no other. */
     private Optional<String> otherBranches(RestoreTarget target, ReplayPosition end)
             throws IOException {
-        if (target.timeline().isPresent()
-                || cluster.read().systemId().equals(Optional.of(systemId()))) {
+        if (isTimelineKnown(target)) {
             return Optional.empty();
         }
         RestoredCopy copy = RestoredCopy.require(directory());
@@ -170,12 +169,31 @@ record PointInTimeRecovery(
                 ? Optional.empty()
                 : Optional.of(
                         "replay has followed timeline %d, the newest in the archive, and stopped %s. Other timelines have WAL that it does not contain: %s. If commits are missing, restore again with --timeline"
-                                .formatted(
-                                        copy.timeline(),
-                                        end.describe(target),
-                                        others.stream()
-                                                .map(String::valueOf)
-                                                .collect(Collectors.joining(", "))));
+                                .formatted(copy.timeline(), end.describe(target), list(others)));
+    }
+
+    /** Fails if the restored data may be that of a test copy, and not the cluster's. */
+    void requireOwnTimeline(RestoreTarget target) throws IOException {
+        Optional<RestoredCopy> copy = RestoredCopy.unpromoted(server);
+        if (copy.isEmpty() || isTimelineKnown(target)) {
+            return;
+        }
+        Set<Integer> others =
+                new OtherBranches(backups.tool(), archive(), server.data()).unsettled(copy.get());
+        if (!others.isEmpty()) {
+            throw new IOException(
+                    "timeline %d can belong to a test copy, because other timelines in the archive have WAL that it does not contain: %s. Restore each with --timeline and without --promote, check its data, and promote the cluster's own"
+                            .formatted(copy.get().timeline(), list(others)));
+        }
+    }
+
+    private boolean isTimelineKnown(RestoreTarget target) throws IOException {
+        return target.timeline().isPresent()
+                || cluster.read().systemId().equals(Optional.of(systemId()));
+    }
+
+    private static String list(Set<Integer> timelines) {
+        return timelines.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     private String systemId() throws IOException {

@@ -28,6 +28,7 @@ record SidePromotion(SideServer server, List<String> warnings) {
             new MemberRoles(server.directory()).apply(connection, warnings);
             RestoredRoles.renew(connection, installation.configured());
             StartupEffects.disableSubscriptions(connection).ifPresent(warnings::add);
+            warnings.addAll(new StartupEffects(server).deactivateCronJobs(connection));
         }
         server.process().stop();
         if (!server.control().get("Database cluster state").equals("shut down")) {

@@ -86,6 +86,7 @@ final class SideSettings {
         values.put("max_logical_replication_workers", "0");
         values.put("autovacuum", "off");
         values.put("cron.launch_active_jobs", "off");
+        values.put("cron.max_running_jobs", "0"); // pg_cron 1.4 lacks the setting above.
         // A server that restarts from a later restartpoint may accept no connections.
         values.put("checkpoint_timeout", "1d");
         values.put("checkpoint_completion_target", "0");

@@ -1,5 +1,7 @@
 package io.matriarch.postgres.restore;
 
+import io.matriarch.engine.restore.DataSet;
+import io.matriarch.postgres.bootstrap.CronJobs;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.io.IOException;
@@ -72,8 +74,8 @@ record StartupEffects(SideServer server) {
             server.programs().cancellation().check();
             try (Connection connection = server.connectOnce(database)) {
                 unlogged.addAll(Sql.column(connection, UNLOGGED));
-                if (Sql.column(connection, "SELECT extname FROM pg_extension")
-                        .contains("pg_cron")) {
+                if (server.set() == DataSet.RESTORED
+                        && !Sql.column(connection, CronJobs.INSTALLED).isEmpty()) {
                     jobs.addAll(Sql.column(connection, CRON_JOBS));
                 }
             } catch (SQLException e) {
@@ -82,9 +84,7 @@ record StartupEffects(SideServer server) {
         }
         return Stream.of(
                         note("These unlogged tables will be empty", unlogged),
-                        note(
-                                "These pg_cron jobs will run on their schedule, even if you have removed them since",
-                                jobs),
+                        note("The cutover deactivates these pg_cron jobs", jobs),
                         note(
                                 "Could not check these databases for unlogged tables and pg_cron jobs",
                                 unchecked))
@@ -104,6 +104,32 @@ record StartupEffects(SideServer server) {
                         promoted,
                         "UPDATE pg_subscription SET subenabled = false WHERE subenabled RETURNING "
                                 + SUBSCRIPTION_NAME));
+    }
+
+    /** The previous data keeps its jobs. A failure is a warning, because the cluster is down. */
+    List<String> deactivateCronJobs(Connection promoted) {
+        if (server.set() != DataSet.RESTORED) {
+            return List.of();
+        }
+        List<String> notes = new ArrayList<>();
+        try {
+            for (String database : Sql.column(promoted, CronJobs.DATABASE)) {
+                try (Connection connection = server.connectOnce(database)) {
+                    List<String> ids =
+                            Sql.column(connection, CronJobs.INSTALLED).isEmpty()
+                                    ? List.of()
+                                    : Sql.column(connection, CronJobs.DEACTIVATE);
+                    if (!ids.isEmpty()) {
+                        notes.add(
+                                "The pg_cron jobs are deactivated. To activate them, run "
+                                        + CronJobs.remedy(database, ids));
+                    }
+                }
+            }
+        } catch (SQLException e) {
+            notes.add("Warning: could not deactivate the pg_cron jobs: " + SqlErrors.text(e) + ".");
+        }
+        return notes;
     }
 
     private static Optional<String> ofSubscriptions(List<String> names) {

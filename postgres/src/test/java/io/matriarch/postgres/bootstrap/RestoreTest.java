@@ -17,12 +17,14 @@ import io.matriarch.postgres.Node;
 import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,6 +171,42 @@ public class RestoreTest {
             assertThatThrownBy(publisher::accept).isInstanceOf(SocketTimeoutException.class);
             assertThat(a.sql("SELECT count(*) FROM pg_subscription WHERE NOT subenabled"))
                     .isEqualTo("1");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aCopyRunsNoCronJobOfTheOriginal() throws Exception {
+        Map<String, String> cron =
+                Map.of(
+                        "shared_preload_libraries",
+                        "pg_cron",
+                        "cron.database_name",
+                        "my jobs",
+                        "cron.use_background_workers",
+                        "on");
+        try (Node original = new Node(base, "original");
+                Node a = new Node(base, "a")) {
+            original.parameters.putAll(cron);
+            reopen(original);
+            original.mustRun(new PostgresAction.Bootstrap());
+            original.sql("CREATE DATABASE \"my jobs\"");
+            try (Connection jobs = original.connect("my jobs")) {
+                jobs.createStatement()
+                        .execute(
+                                "CREATE EXTENSION pg_cron; SELECT cron.schedule('0 3 29 2 *', 'SELECT 1')");
+            }
+            original.ports().fencing().fence(StopMode.IMMEDIATE, Duration.ofSeconds(5), () -> {});
+            eventually().until(() -> !original.observe().postmasterAlive());
+            a.parameters.putAll(cron);
+            a.method = Map.of("command", copying(original.data(), a), "no_params", true);
+            reopen(a);
+
+            a.mustRun(new PostgresAction.Bootstrap());
+
+            try (Connection jobs = a.connect("my jobs")) {
+                assertThat(Sql.column(jobs, "SELECT active FROM cron.job")).containsExactly("f");
+            }
         }
     }
 
