@@ -182,6 +182,10 @@ class CandidacyTest {
                 .isPresent();
         found.requested(Optional.empty(), Optional.of("a"));
         assertThat(Candidacy.forHeldLease(found.now(), why -> Move.say(found.now(), why.words())))
+                .as("the catch-up of a manual failover")
+                .isPresent();
+        found.silentPeer("b").optime(80_000_000);
+        assertThat(Candidacy.forHeldLease(found.now(), why -> Move.say(found.now(), why.words())))
                 .isEmpty();
     }
 }
