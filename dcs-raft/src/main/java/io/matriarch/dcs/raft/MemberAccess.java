@@ -28,7 +28,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * a membership change. So it asks the other voters about an address that it does not know. A voter
  * confirms an address that it knows, and a request that carries its own random token. A voter of an
  * older release can confirm nothing, and serves every client anyway, so no client is refused while
- * such a voter responds.
+ * such a voter responds, nor in the {@link UpgradePeriod} after that.
  */
 final class MemberAccess implements ServerInterceptor {
     static final Metadata.Key<String> TOKEN =
@@ -42,6 +42,8 @@ final class MemberAccess implements ServerInterceptor {
     private final Wire wire;
     private final MemberHosts members;
     private final Predicate<InetAddress> isThisHost;
+    private final UpgradePeriod upgrade;
+    private final MemberSources sources;
     private final String token = UUID.randomUUID().toString();
     private final AddressCheck check = new AddressCheck(this::isMember, Ticker.system());
 
@@ -52,13 +54,25 @@ final class MemberAccess implements ServerInterceptor {
             RaftSettings settings,
             Wire wire,
             MemberHosts members,
-            Predicate<InetAddress> isThisHost) {
+            Predicate<InetAddress> isThisHost,
+            UpgradePeriod upgrade) {
         this.settings = settings;
         this.wire = wire;
         this.members = members;
         this.isThisHost = isThisHost;
         this.voters = settings.members();
+        this.upgrade = upgrade;
+        this.sources = new MemberSources(wire, () -> voters, this::isKnown);
         wire.sendToken(token);
+    }
+
+    /** Call it before the server starts. */
+    void prepare(boolean hasData) {
+        if (hasData && !members.isSaved()) {
+            upgrade.begin();
+        } else {
+            members.save();
+        }
     }
 
     /** Reads the addresses in this voter's copy of the Raft state. */
@@ -73,6 +87,25 @@ final class MemberAccess implements ServerInterceptor {
                         .distinct()
                         .toList();
         members.update(machine.memberKeys());
+        if (!upgrade.isRunning()) {
+            // Not earlier: without the file, a restart begins the period again.
+            members.save();
+        } else if (member.getInfo().getLeaderId() == null) {
+            upgrade.extend();
+        } else {
+            otherVoters().forEach(this::extendUpgradeIfOld);
+        }
+    }
+
+    private void extendUpgradeIfOld(Address voter) {
+        wire.admin()
+                .control(voter, ControlService.CONFIRM, "", CONFIRMATION)
+                .whenComplete(
+                        (response, failure) -> {
+                            if (failure != null && isOldRelease(failure)) {
+                                upgrade.extend();
+                            }
+                        });
     }
 
     @Override
@@ -88,9 +121,11 @@ final class MemberAccess implements ServerInterceptor {
             sent.ifPresent(any -> check.prepare(source, sent));
             return next.startCall(call, headers);
         }
-        if (method.equals(ControlService.CONFIRM.getFullMethodName())
-                || check.admits(source, sent)) {
+        if (method.equals(ControlService.CONFIRM.getFullMethodName())) {
             return next.startCall(call, headers);
+        }
+        if (upgrade.isRunning() || check.admits(source, sent)) {
+            return sources.watch(source, next.startCall(call, headers));
         }
         call.close(
                 Status.PERMISSION_DENIED.withDescription(AddressCheck.refusal(source)),
@@ -105,7 +140,7 @@ final class MemberAccess implements ServerInterceptor {
      */
     String confirm(String request) {
         String[] fields = request.split(" ", 2);
-        if (fields.length == 2 && fields[1].equals(token)) {
+        if (upgrade.isRunning() || fields.length == 2 && fields[1].equals(token)) {
             return YES;
         }
         try {
@@ -147,11 +182,11 @@ final class MemberAccess implements ServerInterceptor {
     private CompletableFuture<Boolean> isConfirmed(InetAddress source, Optional<String> sent) {
         // The zone of a link-local address has no meaning on another host.
         String request = source.getHostAddress().replaceFirst("%.*", "") + " " + sent.orElse("");
-        return KnownHosts.any(
-                voters.stream()
-                        .filter(voter -> !settings.self().equals(Optional.of(voter)))
-                        .map(voter -> ask(voter, request))
-                        .toList());
+        return KnownHosts.any(otherVoters().map(voter -> ask(voter, request)).toList());
+    }
+
+    private Stream<Address> otherVoters() {
+        return voters.stream().filter(voter -> !settings.self().equals(Optional.of(voter)));
     }
 
     private CompletableFuture<Boolean> ask(Address voter, String request) {
@@ -159,9 +194,10 @@ final class MemberAccess implements ServerInterceptor {
                 .control(voter, ControlService.CONFIRM, request, CONFIRMATION)
                 .handle(
                         (response, failure) ->
-                                failure == null
-                                        ? response.equals(YES)
-                                        : Status.fromThrowable(failure).getCode()
-                                                == Status.Code.UNIMPLEMENTED);
+                                failure == null ? response.equals(YES) : isOldRelease(failure));
+    }
+
+    private static boolean isOldRelease(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
     }
 }

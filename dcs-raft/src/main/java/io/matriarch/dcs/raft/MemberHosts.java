@@ -30,10 +30,12 @@ final class MemberHosts {
     private volatile Map<String, String> hosts;
 
     private boolean unsaved;
+    private boolean failed;
 
     MemberHosts(Path file) {
         this.file = file;
         this.hosts = read(file);
+        this.unsaved = !isSaved();
     }
 
     private static Map<String, String> read(Path file) {
@@ -49,6 +51,11 @@ final class MemberHosts {
             LOG.warn("could not read file \"{}\": {}", file, ErrorText.of(e));
         }
         return saved;
+    }
+
+    /** Whether the file exists. Releases up to 0.4.0 wrote none. */
+    boolean isSaved() {
+        return Files.exists(file);
     }
 
     List<String> all() {
@@ -72,13 +79,15 @@ final class MemberHosts {
                         next.put(key.replaceAll("\\R", " "), published);
                     }
                 });
-        if (unsaved || !next.equals(hosts)) {
-            hosts = next;
-            save();
-        }
+        unsaved |= !next.equals(hosts);
+        hosts = next;
     }
 
-    private void save() {
+    /** Writes the file if it is missing or outdated. */
+    synchronized void save() {
+        if (!unsaved) {
+            return;
+        }
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try {
             Files.write(
@@ -89,11 +98,12 @@ final class MemberHosts {
             SnapshotFiles.force(temporary);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             unsaved = false;
+            failed = false;
         } catch (IOException e) {
-            if (!unsaved) {
+            if (!failed) {
                 LOG.warn("could not write file \"{}\": {}; retrying", file, ErrorText.of(e));
             }
-            unsaved = true;
+            failed = true;
         }
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.backend.Daemons;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.Ticker;
 import io.matriarch.spi.net.KnownHosts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,7 +71,8 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             RaftSettings settings,
             Optional<GrpcTlsConfig> security,
             Wire wire,
-            Predicate<InetAddress> isThisHost) {
+            Predicate<InetAddress> isThisHost,
+            UpgradePeriod upgrade) {
         this.settings = settings;
         this.self = settings.self().orElseThrow();
         this.folder = settings.dataDir().resolve(Group.id(self).toString());
@@ -83,7 +85,11 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                         ? Optional.empty()
                         : Optional.of(
                                 new MemberAccess(
-                                        settings, wire, new MemberHosts(hosts), isThisHost));
+                                        settings,
+                                        wire,
+                                        new MemberHosts(hosts),
+                                        isThisHost,
+                                        upgrade));
         this.monitor = new GroupMonitor(settings, wire);
         this.probes = new PeerProbes(wire, settings.electionMin());
         this.ticks = new TickProposer(new LocalProposal(self, this::server, () -> group));
@@ -98,7 +104,8 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
      * @throws DcsException.Misconfigured if it can neither listen nor write
      */
     static StoreMember open(RaftSettings settings, Optional<GrpcTlsConfig> security, Wire wire) {
-        return open(settings, security, wire, KnownHosts::isThisHost);
+        UpgradePeriod upgrade = new UpgradePeriod(UpgradePeriod.LENGTH, Ticker.system());
+        return open(settings, security, wire, KnownHosts::isThisHost, upgrade);
     }
 
     /**
@@ -108,10 +115,11 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             RaftSettings settings,
             Optional<GrpcTlsConfig> security,
             Wire wire,
-            Predicate<InetAddress> isThisHost) {
+            Predicate<InetAddress> isThisHost,
+            UpgradePeriod upgrade) {
         // A library must not end the process because a port is taken.
         ExitUtils.disableSystemExit();
-        StoreMember member = new StoreMember(settings, security, wire, isThisHost);
+        StoreMember member = new StoreMember(settings, security, wire, isThisHost, upgrade);
         MemberPreflight.check(settings, member.folder);
         if (security.isEmpty()) {
             LOG.warn(
@@ -167,6 +175,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             recover(requested.get());
         }
         boolean known = prepareFolder();
+        access.ifPresent(it -> it.prepare(known));
         Optional<RaftServer> server = start(folder, known);
         if (server.isPresent() && !known) {
             LOG.info("Raft member {} has no data yet; contacting the other members", self);

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -39,13 +40,14 @@ class MemberAccessTest {
     private final Address second = new Address("127.0.0.3", ports.get(1));
     private final List<StoreMember> running = new ArrayList<>();
     private final Wire client = new Wire(Optional.empty(), Map.of());
+    private final AtomicLong now = new AtomicLong();
 
     @TempDir Path directory;
 
     @AfterEach
     void stop() {
         client.close();
-        running.parallelStream().forEach(StoreMember::close);
+        stopVoters();
     }
 
     private void start(Address self, List<Address> partners, Map<String, String> more) {
@@ -53,9 +55,11 @@ class MemberAccessTest {
         own.put("self_addr", self.toString());
         own.put("data_dir", directory.toString());
         own.put("min_timeout", "0.2");
-        RaftSettings settings = RaftSettings.of(RaftCluster.section(partners, own));
+        List<Address> others = partners.stream().filter(it -> !it.equals(self)).toList();
+        RaftSettings settings = RaftSettings.of(RaftCluster.section(others, own));
         Wire wire = new Wire(Optional.empty(), Map.of());
-        running.add(StoreMember.open(settings, Optional.empty(), wire, source -> false));
+        UpgradePeriod upgrade = new UpgradePeriod(UpgradePeriod.LENGTH, now::get);
+        running.add(StoreMember.open(settings, Optional.empty(), wire, source -> false, upgrade));
         InProcessCluster.await(
                 self + " listens",
                 () -> client.admin().identify(self, PATIENCE).join() == AdminCalls.Release.CURRENT);
@@ -97,8 +101,9 @@ class MemberAccessTest {
     @Tag("long")
     void admitsAMemberThatWasStoppedForLongerThanItsKeyLives() {
         String key = "{\"api_url\": \"https://127.0.0.1:8008/patroni\"}";
-        new MemberHosts(directory.resolve(Group.id(first) + ".members"))
-                .update(Map.of("/service/demo/members/node 4", key));
+        MemberHosts hosts = new MemberHosts(hostsFile(first));
+        hosts.update(Map.of("/service/demo/members/node 4", key));
+        hosts.save();
         start(first, List.of(), Map.of());
         write(30);
         assertThat(machine().keysOf("/a")).containsOnlyKeys("key");
@@ -127,6 +132,75 @@ class MemberAccessTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void afterAnUpgradeEachVoterKnowsAMemberThatConnectsFromAnUnpublishedAddress()
+            throws Exception {
+        upgrade(List.of(first, second));
+        String key = "{\"api_url\": \"http://198.51.100.4:8008/patroni\"}";
+        Command touch = new Command.Touch("/a", "node4", PATIENCE.toNanos(), key);
+        new Submission(client, List.of(first, second), Ticker.system())
+                .write(touch, "touch", Opening.within(30));
+        InProcessCluster.await("the address is recorded", () -> machine().memberKeys().size() == 2);
+        for (Address voter : List.of(first, second)) {
+            endUpgradePeriod(voter);
+            InProcessCluster.await(
+                    voter + " has saved the address",
+                    () -> new MemberHosts(hostsFile(voter)).all().contains("127.0.0.1"));
+        }
+        stopVoters();
+        start(first, List.of(second), Map.of());
+        assertThat(isServed()).isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void afterTheUpgradePeriodAClientThatIsNoMemberIsRefused() throws Exception {
+        upgrade(List.of(first));
+        write(30);
+        endUpgradePeriod(first);
+        assertThat(isServed()).isFalse();
+        stopVoters();
+        start(first, List.of(), Map.of());
+        assertThat(isServed()).isFalse();
+    }
+
+    /** Starts the voters on data without a list of hosts, as release 0.4.0 leaves it. */
+    private void upgrade(List<Address> voters) throws IOException {
+        for (Address voter : voters) {
+            start(voter, voters, Map.of("allowlist", "127.0.0.1"));
+        }
+        write(60);
+        for (Address voter : voters) {
+            Path folder = directory.resolve(Group.id(voter).toString());
+            InProcessCluster.await(
+                    voter + " has joined", () -> !Files.exists(MemberFolder.unfinished(folder)));
+        }
+        stopVoters();
+        for (Address voter : voters) {
+            Files.delete(hostsFile(voter));
+            start(voter, voters, Map.of());
+        }
+    }
+
+    private void endUpgradePeriod(Address voter) {
+        InProcessCluster.await(
+                "the end of the period",
+                () -> {
+                    now.addAndGet(UpgradePeriod.LENGTH.toNanos());
+                    return Files.exists(hostsFile(voter));
+                });
+    }
+
+    private void stopVoters() {
+        running.parallelStream().forEach(StoreMember::close);
+        running.clear();
+    }
+
+    private Path hostsFile(Address voter) {
+        return directory.resolve(Group.id(voter) + ".members");
+    }
+
     private boolean isServed() {
         try {
             client.admin().info(first, PATIENCE);
@@ -150,6 +224,7 @@ class MemberAccessTest {
                 Map.of(
                         "a",
                         "{\"conn_url\":\"postgres://[fd00::1]:5432/x\",\"api_url\":\"http://new:1/\"}"));
+        hosts.save();
         assertThat(new MemberHosts(file).all()).containsExactly("fd00::1", "new", "db_2");
         assertThat(Files.readAllLines(file)).containsExactly("fd00::1,new a", "db_2 b");
     }
