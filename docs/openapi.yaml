@@ -979,6 +979,8 @@ paths:
       operationId: getFailsafe
       tags: [failsafe]
       summary: List the members that the leader must reach during a DCS outage.
+      parameters:
+        - {name: token, in: query, schema: {type: string}, description: Asks only whether this member is sending a failsafe request with this token.}
       responses:
         '200':
           description: REST API addresses by member name.
@@ -987,6 +989,10 @@ paths:
               description: Whether writes would continue during a DCS outage, and why.
               schema: {type: string}
           content: {application/json: {schema: {type: object, additionalProperties: {type: string}}}}
+        '204':
+          description: This member has sent the token.
+        '404':
+          description: This member has not sent the token, or that request has ended.
         '502':
           description: The failsafe key is missing or empty.
           content: {text/html: {schema: {type: string}}}
@@ -995,6 +1001,8 @@ paths:
       tags: [failsafe]
       summary: Acknowledge the leader during a DCS outage. Only members send this request.
       security: [{}, {basicAuth: []}]
+      parameters:
+        - {name: token, in: query, schema: {type: string}, description: Replaces the password if the leader confirms it.}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/FailsafeRequest'}}}

@@ -9,6 +9,7 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.rest.FailsafeTokens;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
@@ -29,11 +30,13 @@ final class FailsafeEndpoints {
     private static final String WHY = "matriarch-failsafe";
 
     private final MemberControl control;
+    private final FailsafeTokens tokens;
     private final Ticker ticker;
     private volatile Optional<Deadline> active = Optional.empty();
 
-    FailsafeEndpoints(MemberControl control, Ticker ticker) {
+    FailsafeEndpoints(MemberControl control, FailsafeTokens tokens, Ticker ticker) {
         this.control = control;
+        this.tokens = tokens;
         this.ticker = ticker;
     }
 
@@ -48,9 +51,14 @@ final class FailsafeEndpoints {
 
     /**
      * Whom a leader would ask: names and addresses, as the last leader wrote them. A header says
-     * what would come of it.
+     * what would come of it. With a token, the response only says whether this member has sent it.
      */
     CompletionStage<Response> members(Request request) {
+        Optional<String> token = request.target().parameter(FailsafeTokens.PARAMETER);
+        if (token.isPresent()) {
+            return now(
+                    Response.bare(tokens.isPending(token.get()) ? FailsafeTokens.CONFIRMED : 404));
+        }
         MemberReport report = control.report();
         Map<String, String> members = report.lastView().map(ClusterView::failsafe).orElse(Map.of());
         Response response = members.isEmpty() ? Response.page(OFF) : Response.json(200, members);

@@ -9,6 +9,7 @@ import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.rest.FailsafeTokens;
 import io.matriarch.engine.rest.PublicView;
 import io.matriarch.engine.rest.WalTransfer;
 import io.matriarch.engine.tls.TlsContexts;
@@ -53,6 +54,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
      * @param freshness its reports with a young picture of PostgreSQL
      * @param store the cluster's entries
      * @param peers asks other members
+     * @param tokens of the failsafe requests that this member sends
      * @param client fetches the documents of other members for the status page
      * @param transfer sends and receives the WAL of a crash handover
      * @param parameters checks those of PostgreSQL before they are stored
@@ -67,6 +69,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
             Freshness freshness,
             ClusterStore store,
             PeerQuestion peers,
+            FailsafeTokens tokens,
             Supplier<RestClient> client,
             WalTransfer transfer,
             ParameterCheck parameters,
@@ -102,7 +105,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
     RestServer(Parts parts, Limits limits) throws IOException {
         control = parts.control();
         store = parts.store();
-        FailsafeEndpoints failsafe = new FailsafeEndpoints(control, parts.ticker());
+        FailsafeEndpoints failsafe = new FailsafeEndpoints(control, parts.tokens(), parts.ticker());
         status =
                 new StatusEndpoints(control, parts.freshness(), parts.ticker(), failsafe::isActive);
         ClusterEndpoints cluster =
@@ -121,7 +124,12 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 .add(
                         "POST",
                         "failsafe",
-                        new FailsafeAccess(() -> access, control, parts.peers(), failsafe::agree));
+                        new FailsafeAccess(
+                                () -> access,
+                                control,
+                                parts.peers(),
+                                parts.tokens(),
+                                failsafe::agree));
         routes.open("GET", "explain", masked(explain::explain))
                 .open("GET", "problems", masked(explain::problems))
                 .withDryRun("POST", "explain", explain::rehearse);

@@ -269,6 +269,7 @@ public final class MemberProcess {
                                 new FreshReports(member, postgres::look, decision),
                                 store,
                                 peers::ask,
+                                peers.tokens(),
                                 clients::forDiagnostics,
                                 transfer,
                                 postgres::problems,

@@ -13,6 +13,7 @@ import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.rest.FailsafeTokens;
 import io.matriarch.engine.rest.RequestTarget;
 import io.matriarch.engine.rest.WalTransfer;
 import io.matriarch.spi.Dcs;
@@ -56,6 +57,8 @@ final class Api implements AutoCloseable {
 
     final FakeMember member = new FakeMember();
     final FakeChecks checks = new FakeChecks();
+    volatile RestClient memberClient = MEMBER_CLIENT;
+    final FailsafeTokens tokens = new FailsafeTokens(() -> memberClient);
     final MemoryStore memory;
     final ClusterStore store;
     final RestServer server;
@@ -129,6 +132,7 @@ final class Api implements AutoCloseable {
                                 age -> fresh.get(),
                                 store,
                                 (asked, budget) -> CompletableFuture.completedFuture(peer),
+                                tokens,
                                 () -> MEMBER_CLIENT,
                                 transfer,
                                 (before, after) ->

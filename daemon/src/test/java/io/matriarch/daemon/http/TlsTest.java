@@ -8,12 +8,15 @@ import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.client.RestClient;
 import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.config.CtlConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.rest.FailsafeTokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -284,6 +287,32 @@ class TlsTest {
                 assertThat(client.get(url(api), "/config", BUDGET).body()).contains("<hidden>");
             }
             assertThat(api.member.asked).isEmpty();
+        }
+    }
+
+    @Test
+    void failsafeModeWorksWithoutThePasswordIfTheCaDidNotIssueTheMembersCertificates()
+            throws Exception {
+        Certificates certificates = Certificates.in(dir);
+        try (Api leader = withPassword(certificates);
+                Api standby = withPassword(certificates)) {
+            leader.memberClient = RestClient.ofMember(login("client.pem"));
+            standby.memberClient = leader.memberClient;
+            standby.member.settings =
+                    DynamicConfig.settings(Map.of("failsafe_mode", true)).settings();
+            standby.put("failsafe", "{\"pg2\": \"" + url(leader) + "\"}").seen();
+            // The first handshakes of a JVM can take longer than a confirmation may.
+            leader.memberClient.get(url(leader), "/liveness", BUDGET);
+
+            String body = "{\"name\": \"pg2\", \"slots\": {\"pg1\": 5}}";
+            assertThat(leader.tokens.send(url(standby), body, BUDGET).get().body())
+                    .isEqualTo("Accepted");
+            // With the password, the slots would have been accepted too.
+            assertThat(standby.member.asked).containsExactly("failsafe pg2 {}");
+
+            FailsafeTokens ofStranger = new FailsafeTokens(() -> leader.memberClient);
+            assertThat(ofStranger.send(url(standby), body, BUDGET).get().status()).isEqualTo(401);
+            assertThat(standby.member.asked).hasSize(1);
         }
     }
 

@@ -144,7 +144,8 @@ public final class RestClient implements MemberApi {
     @Override
     public RestResponse get(String url, String path, Duration timeout) throws NoResponseException {
         boolean login = !operator || !url.startsWith("http://");
-        return await(url, start(url, path, request("GET", Optional.empty(), login), timeout));
+        HttpRequest.Builder request = request("GET", Optional.empty(), login);
+        return await(url, start(url, path, Optional.of(path), request, timeout));
     }
 
     public RestResponse post(String url, String path, String body, Duration timeout)
@@ -176,11 +177,33 @@ public final class RestClient implements MemberApi {
      */
     public CompletableFuture<RestResponse> sendAsync(
             String method, String url, String path, Optional<String> body, Duration timeout) {
-        return start(url, path, request(method, body, true), timeout);
+        Optional<String> open = Optional.of(path).filter(any -> method.equals("GET"));
+        return start(url, path, open, request(method, body, true), timeout);
     }
 
+    /**
+     * A POST request that a server also accepts without the password.
+     *
+     * @param openPath replaces the path if the server must not get the password
+     */
+    public CompletableFuture<RestResponse> postAsync(
+            String url, String path, String openPath, String body, Duration timeout) {
+        HttpRequest.Builder request = request("POST", Optional.of(body), true);
+        return start(url, path, Optional.of(openPath), request, timeout);
+    }
+
+    /**
+     * The CA can be one for client certificates only. That must neither prevent an election nor
+     * stop a primary, so their requests are repeated without the password.
+     *
+     * @param openPath for that repetition; empty if the request needs the password
+     */
     private CompletableFuture<RestResponse> start(
-            String url, String path, HttpRequest.Builder request, Duration timeout) {
+            String url,
+            String path,
+            Optional<String> openPath,
+            HttpRequest.Builder request,
+            Duration timeout) {
         ApiAddress to;
         try {
             to = ApiAddress.of(url);
@@ -202,8 +225,8 @@ public final class RestClient implements MemberApi {
         return attempt(to, path, exchange, request, false)
                 .exceptionallyCompose(
                         failure ->
-                                continuesWithoutPassword(to, request, failure)
-                                        ? attempt(to, path, exchange, request, true)
+                                withholdsPassword(to, failure) && openPath.isPresent()
+                                        ? attempt(to, openPath.get(), exchange, request, true)
                                         : CompletableFuture.failedFuture(failure))
                 .orTimeout(millis, TimeUnit.MILLISECONDS)
                 .handle(
@@ -240,12 +263,7 @@ public final class RestClient implements MemberApi {
                                         : CompletableFuture.failedFuture(failure));
     }
 
-    /**
-     * The CA can be one for client certificates only. That must not prevent an election, whose GET
-     * requests need no password.
-     */
-    private boolean continuesWithoutPassword(
-            ApiAddress to, HttpRequest.Builder request, Throwable failure) {
+    private boolean withholdsPassword(ApiAddress to, Throwable failure) {
         if (!isInsecure()
                 || !TlsContexts.verifiesOnlyForPassword(config)
                 || !NoResponseException.isUntrustedServer(failure)) {
@@ -255,13 +273,14 @@ public final class RestClient implements MemberApi {
             LoggerFactory.getLogger(RestClient.class)
                     .warn(
                             "the certificate of {} was not issued by a CA in \"{}\", so the REST API"
-                                    + " password is not sent there; failover works, but failsafe mode"
-                                    + " and the members' checks do not; set ctl.cacert to the CA of the"
+                                    + " password is not sent there; the crash handover, the members'"
+                                    + " checks, and failsafe mode with Patroni or release 0.4.0 need it;"
+                                    + " set ctl.cacert to the CA of the"
                                     + " members' certificates, and reload",
                             to,
                             config.caCert().orElseThrow());
         }
-        return request.build().method().equals("GET");
+        return true;
     }
 
     /** A request that can be cancelled before and after it is sent. */

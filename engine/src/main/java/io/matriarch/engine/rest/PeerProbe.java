@@ -41,6 +41,7 @@ public final class PeerProbe implements PeerPort {
     private final Scheduler scheduler;
     private final Supplier<RestClient> client;
     private final Offers offers;
+    private final FailsafeTokens tokens;
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
     /** See {@link WalTransfer#offer}. */
@@ -65,9 +66,15 @@ public final class PeerProbe implements PeerPort {
         this.scheduler = scheduler;
         this.client = client;
         this.offers = offers;
+        this.tokens = new FailsafeTokens(client);
         // The first use of the codec takes about 0.1 s, which must not delay an election.
         CompletableFuture.runAsync(
                 () -> status(new RestResponse(OK, WARM_UP_STATUS)), ForkJoinPool.commonPool());
+    }
+
+    /** Those of the requests of {@link #plead}. */
+    public FailsafeTokens tokens() {
+        return tokens;
     }
 
     @Override
@@ -85,8 +92,7 @@ public final class PeerProbe implements PeerPort {
     @Override
     public void plead(
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
-        client.get()
-                .sendAsync("POST", apiUrl, "/failsafe", Optional.of(body(question)), budget)
+        tokens.send(apiUrl, body(question), budget)
                 .thenApply(response -> word(question, response))
                 .exceptionally(
                         failure -> {
