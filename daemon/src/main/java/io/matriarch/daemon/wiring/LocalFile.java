@@ -48,12 +48,19 @@ public final class LocalFile {
         this.strict = strict;
         this.plugIns = plugIns;
         ConfigLoader.Loaded loaded = load();
-        this.firstWarnings = loaded.warnings();
+        this.firstWarnings = warningsOf(loaded);
         this.config = withDefaults(loaded.config(), loaded.config());
     }
 
     private ConfigLoader.Loaded load() {
         return ConfigLoader.load(path, environment, strict, plugIns);
+    }
+
+    /** Also corrects the mode of the files. */
+    private List<String> warningsOf(ConfigLoader.Loaded loaded) {
+        List<String> warnings = new ArrayList<>(loaded.warnings());
+        path.map(ConfigFileMode::restrict).ifPresent(warnings::addAll);
+        return warnings;
     }
 
     /** Adds the defaults that depend on this host and on its PostgreSQL version. */
@@ -118,7 +125,7 @@ public final class LocalFile {
     void reload() {
         try {
             ConfigLoader.Loaded loaded = load();
-            loaded.warnings().forEach(LOG::warn);
+            warningsOf(loaded).forEach(LOG::warn);
             checkFixedSettings(loaded.config());
             LocalConfig next = withDefaults(loaded.config(), config);
             if (same(config, next)) {

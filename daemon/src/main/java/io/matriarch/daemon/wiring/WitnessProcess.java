@@ -27,6 +27,7 @@ public final class WitnessProcess {
 
     private final LocalConfig config;
     private final DcsProviders providers;
+    private final Optional<Path> file;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     /**
@@ -44,6 +45,7 @@ public final class WitnessProcess {
                                 Optional.empty(),
                                 providers.plugIns())
                         .config();
+        this.file = file;
         this.providers = providers;
         if (!config.dcs().name().equals(STORE)) {
             throw new ConfigException(
@@ -64,6 +66,7 @@ public final class WitnessProcess {
      * @throws DcsException.Misconfigured one sentence, if the section cannot be used
      */
     public int run() throws StartFailure {
+        file.ifPresent(it -> ConfigFileMode.restrict(it).forEach(LOG::warn));
         Section section = config.dcs().with("witness", true);
         DcsConfig store =
                 new DcsConfig(
