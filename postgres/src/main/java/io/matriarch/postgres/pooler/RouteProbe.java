@@ -1,5 +1,6 @@
 package io.matriarch.postgres.pooler;
 
+import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.HostPort;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLException;
 import org.postgresql.PGConnection;
 
 /**
@@ -32,6 +34,7 @@ final class RouteProbe {
     /** For a moment, a load balancer can alternate between the former and the new primary. */
     private static final int PROBES_OF_PROXY = 4;
 
+    private static final String APPLICATION = "Matriarch (route check)";
     private static final String TOO_MANY_CONNECTIONS = "53300";
     private static final String FULL = "leads to a server without a free connection slot";
 
@@ -44,6 +47,7 @@ final class RouteProbe {
                     + " pg_catalog.inet_server_port(), pg_catalog.pg_backend_pid()";
 
     private final Map<String, String> login;
+    private final Map<String, String> poolerLogin;
     private final PostgresConfig postgres;
     private final boolean local;
     private final Stop stop;
@@ -71,6 +75,8 @@ final class RouteProbe {
         this.login = new HashMap<>(config.login());
         // The TLS settings describe the pooler's certificate, not PostgreSQL's.
         login.keySet().retainAll(Set.of("user", "password"));
+        login.putAll(serverVerification(postgres.replication()));
+        this.poolerLogin = config.login();
         this.postgres = postgres;
         this.local = config.local();
         this.stop = stop;
@@ -78,6 +84,31 @@ final class RouteProbe {
 
     RouteProbe(PoolersConfig config, PostgresConfig postgres) {
         this(config, postgres, Stop.NONE);
+    }
+
+    /** As members verify each other, except for the host name, which can be that of a proxy. */
+    private static Map<String, String> serverVerification(Credentials replication) {
+        Map<String, String> keys = new HashMap<>(replication.values());
+        if ("system".equals(keys.get("sslrootcert"))) {
+            // Without the host name, a public CA proves nothing.
+            return Map.of("sslmode", "require");
+        }
+        keys.keySet().retainAll(Set.of("sslmode", "sslrootcert", "sslcrl", "sslcrldir"));
+        keys.replace("sslmode", "verify-full", "verify-ca");
+        return keys.getOrDefault("sslmode", "").matches("require|verify-ca") ? keys : Map.of();
+    }
+
+    /** The route can lead to another pooler, which presents its own certificate. */
+    private Connection open(HostPort route, String database) throws SQLException {
+        try {
+            return PoolerConnections.open(route, database, login, APPLICATION);
+        } catch (SQLException e) {
+            if (e.getCause() instanceof SSLException
+                    && poolerLogin.getOrDefault("sslmode", "").startsWith("verify-")) {
+                return PoolerConnections.open(route, database, poolerLogin, APPLICATION);
+            }
+            throw e;
+        }
     }
 
     /**
@@ -198,8 +229,7 @@ final class RouteProbe {
     }
 
     private Reached connect(HostPort route, String database) throws SQLException {
-        try (Connection connection =
-                        PoolerConnections.open(route, database, login, "Matriarch (route check)");
+        try (Connection connection = open(route, database);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(QUERY)) {
             row.next();
