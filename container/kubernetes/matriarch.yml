@@ -8,9 +8,14 @@ kubernetes:
 restapi:
   listen: 0.0.0.0:8008
   authentication: {username: admin}
+  certfile: /etc/matriarch-tls/tls.crt
+  keyfile: /etc/matriarch-tls/tls.key
 ctl:
+  # No certificate can name the Pod IPs, so only the CA is verified. The password goes to no other server.
+  cacert: /etc/matriarch-tls/ca.crt
+  insecure: true
   # All members. If Kubernetes has lost the cluster's state, a Pod without data waits for them and creates no empty database.
-  members: ['demo-0.demo-members:8008', 'demo-1.demo-members:8008', 'demo-2.demo-members:8008']
+  members: ['https://demo-0.demo-members:8008', 'https://demo-1.demo-members:8008', 'https://demo-2.demo-members:8008']
 bootstrap:
   # Used only when the cluster is created. Later, use "matriarchctl edit-config".
   dcs:

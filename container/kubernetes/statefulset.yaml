@@ -64,17 +64,17 @@ spec:
             - {name: rest-api, containerPort: 8008}
           # /liveness checks only the HA loop, so a long clone or crash recovery does not restart the container.
           startupProbe:
-            httpGet: {path: /liveness, port: rest-api}
+            httpGet: {path: /liveness, port: rest-api, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 150
           livenessProbe:
-            httpGet: {path: /liveness, port: rest-api}
+            httpGet: {path: /liveness, port: rest-api, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readiness, port: rest-api}
+            httpGet: {path: /readiness, port: rest-api, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 3

@@ -20,8 +20,9 @@ final class Probe {
         settings = container.required(kind);
         namespace = network.namespace();
         url =
-                "http://%s:%d%s"
+                "%s://%s:%d%s"
                         .formatted(
+                                settings.at("/httpGet/scheme").asText("HTTP"),
                                 network.address(),
                                 port(container, settings.requiredAt("/httpGet/port").asText()),
                                 settings.requiredAt("/httpGet/path").asText());
@@ -47,7 +48,8 @@ final class Probe {
     }
 
     boolean passesNow() throws IOException, InterruptedException {
-        return namespace.run("curl", "-sf", "-m" + setting("timeoutSeconds"), url).code() == 0;
+        // The kubelet verifies no certificate either.
+        return namespace.run("curl", "-sfk", "-m" + setting("timeoutSeconds"), url).code() == 0;
     }
 
     boolean isPassing() {
