@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +24,16 @@ import java.util.stream.Collectors;
  */
 public record SystemdUnit(
         String program, String file, Map<String, Object> config, Optional<String> user) {
+    private static final List<String> OPTION_SECTIONS =
+            List.of(
+                    "postgresql.basebackup",
+                    "bootstrap.dcs.postgresql.basebackup",
+                    "bootstrap.initdb");
+
+    /** In a tablespace mapping, a backslash escapes an equals sign of a path. */
+    private static final Pattern DIRECTORY_OPTION =
+            Pattern.compile("(?:waldir|xlogdir|tablespace-mapping=.*[^\\\\])=(/.*)");
+
     public SystemdUnit {
         if (user.filter(name -> !name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*")).isPresent()) {
             throw new CtlError(
@@ -70,7 +83,34 @@ public record SystemdUnit(
                 paths.add(path);
             }
         }
-        return paths;
+        if (paths.isEmpty()) {
+            return paths;
+        }
+        for (String section : OPTION_SECTIONS) {
+            NewClusterSettings.valueAt(config, section)
+                    .ifPresent(options -> addDirectories(options, paths));
+        }
+        return paths.stream().distinct().toList();
+    }
+
+    /**
+     * @param options of initdb or pg_basebackup: a mapping, or a list of mappings and flags
+     */
+    private static void addDirectories(Object options, List<String> paths) {
+        switch (options) {
+            case List<?> items ->
+                    items.stream()
+                            .filter(Objects::nonNull)
+                            .forEach(item -> addDirectories(item, paths));
+            case Map<?, ?> values ->
+                    values.forEach((name, value) -> addDirectories(name + "=" + value, paths));
+            default -> {
+                Matcher option = DIRECTORY_OPTION.matcher(options.toString());
+                if (option.matches()) {
+                    paths.add(option.group(1).replace("\\=", "="));
+                }
+            }
+        }
     }
 
     /** Quotes a path, and escapes the percent sign of specifiers. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,20 @@ class SystemdUnitTest {
             """;
 
     @TempDir private Path directory;
+
+    @Test
+    void waitsForTheVolumesOfWalAndTablespaces() {
+        Map<String, Object> basebackup =
+                Map.of("waldir", "/wal", "tablespace-mapping", "/old\\=1=/new", "label", "/a");
+        Map<String, Object> config =
+                Map.of(
+                        "postgresql",
+                        Map.of("data_dir", "/data", "basebackup", basebackup),
+                        "bootstrap",
+                        Map.of("initdb", List.of("data-checksums", Map.of("waldir", "/first"))));
+        assertThat(SystemdUnit.mounts(config).split("[= ]"))
+                .containsExactlyInAnyOrder("RequiresMountsFor", "/data", "/wal", "/new", "/first");
+    }
 
     private String generated(String former, Optional<String> user) throws IOException {
         Path file = Files.writeString(directory.resolve("unit"), former);
