@@ -27,6 +27,10 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
     private static final Map<String, Object> TTL =
             Map.of("bootstrap", Map.of("dcs", Map.of("ttl", LabPlan.LEAST_TTL)));
 
+    /** Clients of a lab log in as the superuser, and have no certificate. */
+    private static final List<String> PG_HBA =
+            List.of("hostssl all,replication all samehost scram-sha-256");
+
     /** Where the CA and the certificates are. */
     static Path directory(Scratch scratch) {
         return scratch.file("generated");
@@ -109,7 +113,8 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
         Map<String, Object> password = Map.of("password", lab.password());
         Map<String, Object> small = Map.of("max_connections", 50, "shared_buffers", "32MB");
         Map<String, Object> dynamic =
-                DynamicConfig.patch(times, Map.of("postgresql", Map.of("parameters", small)));
+                DynamicConfig.patch(
+                        times, Map.of("postgresql", Map.of("parameters", small, "pg_hba", PG_HBA)));
         Map<String, Object> settings =
                 Map.of(
                         "namespace", MemberFile.NAMESPACE,

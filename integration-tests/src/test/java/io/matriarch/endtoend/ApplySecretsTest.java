@@ -54,7 +54,7 @@ class ApplySecretsTest extends ApplyFixture {
             for (String role : List.of("postgres", "replicator", "rewind_user")) {
                 hosts.on(
                         "node1",
-                        "PGPASSWORD='%s' psql -h %s -U %s -l"
+                        "PGSSLCERT=/etc/matriarch/member.pem PGSSLKEY=/etc/matriarch/member.pem PGPASSWORD='%s' psql -h %s -U %s -l"
                                 .formatted(password.replace("''", "'\\''"), address(1), role));
             }
         }

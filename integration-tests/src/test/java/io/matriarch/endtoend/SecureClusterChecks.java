@@ -15,6 +15,8 @@ import java.util.concurrent.FutureTask;
  */
 record SecureClusterChecks(BareMachines machines, String network) {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String CERTIFICATE =
+            " sslcert=demo/matriarchctl.pem sslkey=demo/matriarchctl.pem";
     static final String PASSWORD =
             "export PGPASSWORD=$(sed -n '/superuser:/,$s/ *password: //p' demo/cluster.yml | head -n 1); ";
 
@@ -32,7 +34,8 @@ record SecureClusterChecks(BareMachines machines, String network) {
                                     .text())
                     .contains("HTTP/1.0 401");
             for (String role : List.of("user=postgres", "user=replicator replication=true")) {
-                String psql = "psql -w -c 'show port' 'host=" + host + " " + role + "'";
+                String psql =
+                        "psql -w -c 'show port' 'host=" + host + " " + role + CERTIFICATE + "'";
                 assertThat(type(psql).text()).contains("no password supplied");
                 assertThat(type(PASSWORD + "PGSSLMODE=disable " + psql).text())
                         .contains("no pg_hba.conf entry");
@@ -56,8 +59,8 @@ record SecureClusterChecks(BareMachines machines, String network) {
      */
     void renewsUnderLoad(Renewal renewal) throws Exception {
         String psql =
-                "psql -Atq 'host=%s user=postgres target_session_attrs=read-write sslmode=verify-full sslrootcert=demo/ca.crt' -c "
-                        .formatted(String.join(",", hosts()));
+                "psql -Atq 'host=%s user=postgres target_session_attrs=read-write sslmode=verify-full sslrootcert=demo/ca.crt%s' -c "
+                        .formatted(String.join(",", hosts()), CERTIFICATE);
         Release.succeeded(type(PASSWORD + psql + "'create table load ()'"));
         FutureTask<BareMachines.Said> load =
                 new FutureTask<>(

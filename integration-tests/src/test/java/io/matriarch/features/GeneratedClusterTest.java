@@ -85,6 +85,7 @@ class GeneratedClusterTest {
                                             .formatted(lab.binaries().postgres())))
                     .contains("CREATE TABLE");
             awaitCertificate(ports);
+            refusesTheSuperuserWithoutACertificate(ports.get(0));
             runsFailingSqlOnce();
             takesBackRulesThatLockOutTheDaemon();
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
@@ -96,6 +97,13 @@ class GeneratedClusterTest {
             assertThat(run(withoutCa.formatted(ports.get(1))))
                     .contains("from any member", "TLS settings");
         }
+    }
+
+    /** A proxy on the member's host would make every client look local. */
+    private void refusesTheSuperuserWithoutACertificate(int port) throws Exception {
+        String psql = "! '%s/psql' -w -h 127.0.0.1 -p %d -U postgres -c ''";
+        assertThat(run(psql.formatted(lab.binaries().postgres(), port)))
+                .contains("requires a valid client certificate");
     }
 
     private void takesBackRulesThatLockOutTheDaemon() throws Exception {

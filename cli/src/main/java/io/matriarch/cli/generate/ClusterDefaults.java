@@ -149,7 +149,6 @@ final class ClusterDefaults {
         return List.of(
                 "local all all peer",
                 "local replication all peer",
-                "hostssl all,replication %s samehost %s".formatted(superuser, method),
                 "hostssl all,replication %s all %s clientcert=verify-ca"
                         .formatted(superuser, method),
                 "hostssl replication all all " + method,

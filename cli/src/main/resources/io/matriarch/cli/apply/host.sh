@@ -313,6 +313,7 @@ sql() {
     PGOPTIONS="$PGOPTIONS -c search_path=pg_catalog -c pg_stat_statements.track_utility=off -c pgaudit.log=none"
     shift 5
     [ -z "$socket" ] || ! run_psql runuser -u "$(stat -Lc %U "$data")" -- "$psql" -h "$socket" || return 0
+    [ ! -r "$target/member.pem" ] || export PGSSLCERT="$target/member.pem" PGSSLKEY="$target/member.pem"
     for password; do
         export PGPASSWORD="$password"
         ! run_psql "$psql" -h "$host" || return 0
