@@ -47,6 +47,7 @@ public final class Ctl {
                         unicode(FileDescriptor.out),
                         unicode(FileDescriptor.err),
                         isTerminal());
+        console.usesProcessOutput();
         Surroundings surroundings =
                 new Surroundings(
                         System.getProperty("matriarch.ctl.name", Surroundings.OWN_NAME),

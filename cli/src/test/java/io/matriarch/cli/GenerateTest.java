@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What is written for programs that lead clients, and what these say of it themselves. */
 class GenerateTest {
     private static final String REPLICA = "\"state\":\"running\",\"role\":\"replica\"";
+    private static final String STANDBY_CHECK = "GET /replica?replication_state=streaming&lag=16MB";
 
     @TempDir private Path folder;
 
@@ -123,7 +124,8 @@ class GenerateTest {
                                     List.of(member.route()),
                                     ports.get(0),
                                     ports.get(1),
-                                    fastChecks)
+                                    fastChecks,
+                                    Optional.of(member.files.authority().toString()))
                             .text()
                             .replace("*:", "127.0.0.1:")
                             .replaceAll(" +(user|group) haproxy\n", "");
@@ -159,19 +161,90 @@ class GenerateTest {
     void keepalivedsCheckPassesWithASlowTlsHandshake() throws Exception {
         installed("curl");
         try (OverloadedMember member = new OverloadedMember(folder, Duration.ofSeconds(2))) {
-            String text =
-                    new KeepalivedFile("demo", member.route(), List.of(), "127.0.0.9/8", "lo")
-                            .text();
-            Matcher script = Pattern.compile(" script \"(.*)\"").matcher(text);
-            assertThat(script.find()).isTrue();
-            assertThat(Programs.run(List.of(script.group(1).split(" ")))).isEmpty();
+            assertThat(keepalivedCheck(member, member.files.authority())).isZero();
+            assertThat(keepalivedCheck(member, member.files.otherAuthority())).isEqualTo(60);
         }
+    }
+
+    /** The exit code of curl. */
+    private static int keepalivedCheck(OverloadedMember member, Path ca) throws Exception {
+        Optional<String> caFile = Optional.of(ca.toString());
+        String text =
+                new KeepalivedFile("demo", member.route(), List.of(), "127.0.0.9/8", "lo", caFile)
+                        .text();
+        Matcher script = Pattern.compile(" script \"(.*)\"").matcher(text);
+        assertThat(script.find()).isTrue();
+        return new ProcessBuilder(script.group(1).split(" ")).start().waitFor();
+    }
+
+    @Test
+    @Tag("long")
+    void haproxyDropsAPrimaryOfAnotherCa() throws Exception {
+        List<Integer> ports = LoopbackPorts.free(2);
+        try (OverloadedMember member = new OverloadedMember(folder, Duration.ZERO)) {
+            Optional<String> ca = Optional.of(member.files.otherAuthority().toString());
+            String text =
+                    new HaproxyFile(
+                                    "demo",
+                                    List.of(member.route()),
+                                    ports.get(0),
+                                    ports.get(1),
+                                    false,
+                                    ca)
+                            .text()
+                            .replace("*:", "127.0.0.1:")
+                            .replaceAll(" +(user|group) haproxy\n", "");
+            Path file = Files.writeString(folder.resolve("haproxy.cfg"), text);
+            Path log = folder.resolve("haproxy.log");
+            Process haproxy =
+                    new ProcessBuilder(installed("haproxy"), "-db", "-f", file.toString())
+                            .redirectErrorStream(true)
+                            .redirectOutput(log.toFile())
+                            .start();
+            try {
+                await().until(() -> Files.readString(log).contains("primary/a is DOWN"));
+                assertThat(member.passedChecks()).isZero();
+            } finally {
+                haproxy.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
+    void healthChecksWithTlsNeedACa() throws IOException {
+        try (CtlRun ctl = unusual()) {
+            assertThat(refused(ctl, "generate", "haproxy")).contains("--ca-file", "--insecure");
+            assertThat(refused(ctl, "generate", "haproxy", "--ca-file", "ca.crt"))
+                    .contains("absolute path");
+            assertThat(generated(ctl, "haproxy", "--ca-file", "/ca.crt"))
+                    .contains(" ssl verify required ca-file /ca.crt check ");
+            assertThat(generated(ctl, "pgbouncer", "--part", "callback", "--ca-file", "/ca.crt"))
+                    .contains("\nca=/ca.crt\n");
+        }
+    }
+
+    @Test
+    void onlyItsOwnerAndGroupCanReadAPasswordFile() throws IOException {
+        Path file = Files.createFile(folder.resolve("pool_passwd"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        String[] words =
+                ("generate pgpool --part accounts --user app --force -o " + file).split(" ");
+        try (CtlRun ctl = new CtlRun()) {
+            if (Files.getAttribute(file, "unix:uid").equals(0)) {
+                assertThat(ctl.run("secret\n", words).err()).contains("chown postgres");
+                assertThat(file).isEmptyFile();
+                Files.setAttribute(file, "unix:uid", 1);
+            }
+            assertThat(ctl.run("secret\n", words).code()).isZero();
+        }
+        assertThat(Files.getPosixFilePermissions(file))
+                .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
     }
 
     @Test
     void haproxyTakesEveryMember() throws IOException {
         try (CtlRun ctl = unusual()) {
-            String text = generated(ctl, "haproxy", "--port", "6000");
+            String text = ctl.run("", "-k", "generate", "haproxy", "--port", "6000").out();
             assertThat(text)
                     .contains("bind *:6000\n", "bind *:6001\n")
                     .contains("OPTIONS /replica?replication_state=streaming&lag=16MB\n")
@@ -191,7 +264,9 @@ class GenerateTest {
             throws IOException {
         HostPort address = new HostPort(List.of("127.0.0.1"), 8008);
         RoutedMember member = new RoutedMember("a", address, address, tls);
-        String text = new HaproxyFile("demo", List.of(member), 5000, 5001, fastChecks).text();
+        String text =
+                new HaproxyFile("demo", List.of(member), 5000, 5001, fastChecks, Optional.empty())
+                        .text();
         assertThat(
                         Pattern.compile("timeout check (.*)")
                                 .matcher(text)
@@ -207,21 +282,23 @@ class GenerateTest {
         try (CtlRun ctl = unusual().threeMembers()) {
             ctl.answers("GET /primary", 200, "{\"state\": \"running\", \"role\": \"primary\"}");
             Path upstreams = folder.resolve("upstreams.conf");
-            Path script = script(generated(ctl, "nginx", "--part", "callback"), upstreams);
+            ctl.answers(STANDBY_CHECK, 200, "{}");
+            String callback = ctl.run("", "-k", "generate", "nginx", "--part", "callback").out();
+            Path script = script(callback, upstreams);
             Programs.run(List.of(script.toString(), "write"));
             assertThat(upstreams)
                     .content()
                     .contains("upstream primary {\n    server 127.0.0.1:15431;\n}")
                     .contains("    server [fd00::3]:5432 fail_timeout=5s;\n")
                     .contains("    server 127.0.0.1:15431 backup;\n");
+            ctl.answers(STANDBY_CHECK, 503, "{}");
+            Programs.run(List.of(script.toString(), "write"));
+            assertThat(upstreams).content().doesNotContain("fail_timeout", "backup");
             String text =
                     generated(ctl, "nginx", "--port", "6000,7000")
                             .replace(PrimaryFollower.NGINX.file(), upstreams.toString())
                             .replace("/run/nginx.pid", folder.resolve("pid").toString());
             assertThat(text).contains("listen 6000 ", "listen 7000 ");
-            // Likewise.
-            Files.writeString(
-                    upstreams, Files.readString(upstreams).replace("db_one:", "localhost:"));
             checked(text, "nginx", "-t", "-e", "stderr", "-c");
         }
     }
@@ -233,6 +310,7 @@ class GenerateTest {
         String here =
                 // Members that are not played here would be asked for real.
                 text.replaceAll("@https?://(?!127)[^/]*/primary", "@" + played.group(1) + "/none")
+                        .replace("/run/nginx.pid", folder.resolve("pid").toString())
                         .replace("file=" + PrimaryFollower.NGINX.file(), "file=" + file)
                         .replace(
                                 "'sudo --non-interactive /usr/sbin/nginx -s reload'",
@@ -453,7 +531,8 @@ class GenerateTest {
             value = {
                 "traefik | Cannot generate a configuration for \"traefik\"; choose one of haproxy, pgbouncer,"
                         + " keepalived, nginx, pgpool, systemd, cluster, files, member, certificates",
-                "haproxy --part callback | --part cannot be used with haproxy, which accepts --port, --fast-checks",
+                "haproxy --part callback | --part cannot be used with haproxy, which accepts --port, --fast-checks, --ca-file",
+                "nginx --ca-file /a | --ca-file applies to nginx only with --part callback",
                 "nginx --part accounts | nginx has no password file: it forwards connections without authenticating them",
                 "pgpool --part callback | pgpool has no callback script: it connects to the primary through HAProxy",
                 "pgpool --part secrets --user x | --part secrets applies only to pgbouncer",
@@ -537,12 +616,14 @@ class GenerateTest {
                         """
                         scope: batman
                         postgresql: {connect_address: '10.0.0.1:5433'}
-                        ctl: {members: ['10.0.0.1:8008', 'https://node2:8009']}
+                        ctl: {members: ['10.0.0.1:8008', 'https://node2:8009'], cacert: /ca.crt}
                         """);
         assertThat(configured("-c", file.toString(), "generate", "haproxy", "--offline"))
                 .contains("PostgreSQL cluster \"batman\"")
                 .contains("server 10.0.0.1 10.0.0.1:5433 check port 8008\n")
-                .contains("server node2 node2:5433 check ", "server node2 node2:8009 ssl ");
+                .contains(
+                        "server node2 node2:5433 check ",
+                        "server node2 node2:8009 ssl verify required ca-file /ca.crt ");
         assertThat(
                         configured(
                                 "-c",

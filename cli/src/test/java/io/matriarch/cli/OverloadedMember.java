@@ -34,10 +34,11 @@ final class OverloadedMember implements AutoCloseable {
     private final AtomicInteger passedChecks = new AtomicInteger();
     private final ServerSocket postgres = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ServerSocket rest;
+    final LoopbackCertificates files;
     private volatile boolean primary = true;
 
     OverloadedMember(Path directory, Duration delay) throws IOException, GeneralSecurityException {
-        LoopbackCertificates files = new LoopbackCertificates(directory);
+        files = new LoopbackCertificates(directory);
         KeyStore key =
                 KeyStores.ofKey(Pem.key(files.serverKey()), Pem.certificates(files.server()), "");
         SSLContext tls = KeyStores.context(KeyStores.identity(key), new TrustEveryone());

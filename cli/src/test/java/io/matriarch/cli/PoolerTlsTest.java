@@ -22,11 +22,31 @@ class PoolerTlsTest {
                         "\nclient_tls_sslmode = require\n",
                         "\nclient_tls_cert_file = /etc/matriarch/member.pem\n",
                         "\nclient_tls_key_file = /etc/matriarch/member.pem\n");
-        assertThat(run(member + " generate pgpool").out())
+        assertThat(run(member + " generate pgpool -o " + output()).code()).isZero();
+        assertThat(output())
+                .content()
                 .contains(
                         "\nssl = on\n",
+                        "\nenable_pool_hba = on\n",
                         "\nssl_cert = '/etc/matriarch/member.pem'\n",
                         "\nssl_key = '/etc/matriarch/member.pem'\n");
+    }
+
+    @Test
+    void pgpoolAcceptsTcpOnlyWithTls() throws IOException {
+        String command = "generate pgpool --tls-cert /a.pem";
+        CtlRun.Result alone = run(command);
+        assertThat(alone.out()).isEmpty();
+        assertThat(alone.err()).contains("--output");
+
+        Path rules = Files.writeString(directory.resolve("pool_hba.conf"), "local all all trust");
+        assertThat(run(command + " -o " + output()).err()).contains("--force");
+        assertThat(output()).doesNotExist();
+
+        assertThat(run(command + " --force -o " + output()).code()).isZero();
+        assertThat(Files.readAllLines(rules))
+                .anyMatch(line -> line.startsWith("hostssl "))
+                .allMatch(line -> line.matches("#.*|(local|hostssl) .* scram-sha-256"));
     }
 
     @ParameterizedTest
@@ -42,9 +62,14 @@ class PoolerTlsTest {
         assertThat(declined.out()).contains("listen_addr").doesNotContain("client_tls", "ssl = on");
         assertThat(declined.err()).isEmpty();
 
-        CtlRun.Result with = run(command + " --tls-cert /tls/a.crt --tls-key /tls/a.key");
-        assertThat(with.out()).containsPattern("cert.*/tls/a.crt.*\n.*key.*/tls/a.key");
-        assertThat(with.err()).isEmpty();
+        CtlRun.Result with =
+                run(command + " --tls-cert /tls/a.crt --tls-key /tls/a.key -o " + output());
+        assertThat(with.code()).isZero();
+        assertThat(output()).content().containsPattern("cert.*/tls/a.crt.*\n.*key.*/tls/a.key");
+    }
+
+    private Path output() {
+        return directory.resolve("pooler.conf");
     }
 
     @ParameterizedTest

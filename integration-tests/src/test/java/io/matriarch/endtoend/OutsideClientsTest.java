@@ -12,8 +12,10 @@ import io.matriarch.lab.ToolRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +91,39 @@ class OutsideClientsTest {
         List<Integer> ports = routes.nginx();
         follows(() -> routes.writing(ports.get(0)));
         awaitReader(ports.get(1), "postgres");
+    }
+
+    @Test
+    void readersLeaveALaggingStandbyAndWritersStayConnected() throws Exception {
+        List<Integer> nginx = routes.nginx();
+        List<Integer> haproxy = routes.haproxy("OPTIONS", "OPTIONS");
+        String lagging = COURSE.replicas().get(0);
+        String healthy = COURSE.replicas().get(1);
+        knows(() -> routes.writing(nginx.get(0)), COURSE.leader());
+        for (int port : List.of(nginx.get(1), haproxy.get(1))) {
+            knows(() -> routes.reading(port, "postgres"), lagging);
+        }
+        try (Connection writer = routes.connect(nginx.get(0), "postgres");
+                Statement statement = writer.createStatement()) {
+            COURSE.ask(lagging, "select pg_wal_replay_pause()");
+            for (int i = 0; i < 3; i++) {
+                statement.execute(
+                        "select pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal()");
+            }
+            for (int port : List.of(nginx.get(1), haproxy.get(1))) {
+                COURSE.await50(
+                        "only " + healthy,
+                        () ->
+                                IntStream.range(0, 6)
+                                        .allMatch(
+                                                i ->
+                                                        routes.reading(port, "postgres")
+                                                                .equals(healthy)));
+            }
+            assertThat(statement.execute("select pg_sleep(2)")).isTrue();
+        } finally {
+            COURSE.ask(lagging, "select pg_wal_replay_resume()");
+        }
     }
 
     @Test

@@ -110,6 +110,9 @@ final class RoutingPrograms {
                         "nginx-callback",
                         generated("nginx", "--part", "callback")
                                 .replace(
+                                        "/run/nginx.pid",
+                                        lab.directory().resolve("nginx.pid").toString())
+                                .replace(
                                         "sudo --non-interactive /usr/sbin/nginx -s reload",
                                         command + " -s reload"));
         Files.writeString(

@@ -76,14 +76,21 @@ public final class ConfiguredSessions implements Sessions {
     @Override
     public CtlSession open(GlobalOptions options, Optional<String> cluster) {
         LocalConfig config = withoutStore(options, cluster);
-        MemberApi api =
-                RestClient.ofOperator(
-                        options.insecure() ? insecure(config.ctl()) : config.ctl(), CtlError::new);
+        MemberApi api = RestClient.ofOperator(ctl(options, config), CtlError::new);
         return new CtlSession(
                 config.scope().name(),
                 budget -> openStore(load(options, cluster), budget),
                 api,
                 new MemberSnapshots(api, config.scope().path(), addresses(options, config)));
+    }
+
+    @Override
+    public CtlConfig ctl(GlobalOptions options, Optional<String> cluster) {
+        return ctl(options, withoutStore(options, cluster));
+    }
+
+    private static CtlConfig ctl(GlobalOptions options, LocalConfig config) {
+        return options.insecure() ? insecure(config.ctl()) : config.ctl();
     }
 
     private CtlSession.OpenStore openStore(LocalConfig config, Duration budget) {

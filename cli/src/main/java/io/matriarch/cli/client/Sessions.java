@@ -2,6 +2,7 @@ package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.config.Credentials;
+import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.plugin.RaftAdministration;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +50,12 @@ public interface Sessions {
      * @throws io.matriarch.cli.terminal.CtlError if there are none
      */
     List<RoutedMember> named(GlobalOptions options);
+
+    /** How the members' REST API is called, with the effect of {@code --insecure}. */
+    default CtlConfig ctl(GlobalOptions options, Optional<String> cluster) {
+        Optional<String> none = Optional.empty();
+        return new CtlConfig(options.insecure(), none, none, none, none, none, none);
+    }
 
     /** The superuser of a member's file. Empty if the configuration has no password for it. */
     default Optional<Credentials> superuser(GlobalOptions options, Optional<String> cluster) {

@@ -14,6 +14,7 @@ import io.matriarch.cli.generate.Part;
 import io.matriarch.cli.generate.PgbouncerFile;
 import io.matriarch.cli.generate.PgpoolFile;
 import io.matriarch.cli.generate.PoolerCertificate;
+import io.matriarch.cli.generate.PoolerPasswordFile;
 import io.matriarch.cli.generate.PrimaryFollower;
 import io.matriarch.cli.generate.Routing;
 import io.matriarch.cli.generate.RoutingPorts;
@@ -163,6 +164,8 @@ final class GenerateCommand extends CtlCommand {
 
     @Mixin private PoolerTlsOptions tls;
 
+    @Mixin private CheckTlsOptions checks;
+
     @Spec private CommandSpec spec;
 
     @Override
@@ -180,6 +183,9 @@ final class GenerateCommand extends CtlCommand {
                             throw wrong(objection);
                         });
         tls.check(part, spec.commandLine());
+        if (checks.isGiven() && routing.hasCallback() && part != Part.CALLBACK) {
+            throw wrong("--ca-file applies to " + routing.word() + " only with --part callback");
+        }
         String text =
                 switch (part) {
                     case CONFIG -> config(routing);
@@ -187,6 +193,11 @@ final class GenerateCommand extends CtlCommand {
                     case ACCOUNTS -> account(routing);
                     case SECRETS -> secret(routing);
                 };
+        if (part.hasPassword() && (output == null || force)) {
+            Optional.ofNullable(output)
+                    .or(console()::outputPath)
+                    .ifPresent(file -> new PoolerPasswordFile(file).restrict());
+        }
         if (output == null) {
             console().line(text.stripTrailing());
         } else {
@@ -224,7 +235,8 @@ final class GenerateCommand extends CtlCommand {
                                 all.members(),
                                 ports.writes(),
                                 ports.reads(),
-                                fastChecks)
+                                fastChecks,
+                                caFile(all))
                         .text();
             }
             case NGINX -> {
@@ -240,12 +252,7 @@ final class GenerateCommand extends CtlCommand {
                                     Optional.ofNullable(adminUser),
                                     certificate(routing))
                             .text();
-            case PGPOOL -> {
-                if (user != null) {
-                    throw wrong("--user applies to pgpool only with --part accounts");
-                }
-                yield new PgpoolFile(name(), ports(PGPOOL).writes(), certificate(routing)).text();
-            }
+            case PGPOOL -> pgpool();
             case KEEPALIVED -> keepalived();
             case SYSTEMD -> unit();
         };
@@ -281,7 +288,32 @@ final class GenerateCommand extends CtlCommand {
                                     "callback script: it connects to the primary through HAProxy");
                 };
         RoutedCluster all = routed();
-        return follower.script(all.name(), all.members(), ports(PGBOUNCER).writes());
+        return follower.script(all.name(), all.members(), ports(PGBOUNCER).writes(), caFile(all));
+    }
+
+    private Optional<String> caFile(RoutedCluster all) {
+        return checks.caFile(
+                all.members(),
+                surroundings().sessions().ctl(options(), Optional.ofNullable(cluster)));
+    }
+
+    private String pgpool() {
+        if (user != null) {
+            throw wrong("--user applies to pgpool only with --part accounts");
+        }
+        PgpoolFile file =
+                new PgpoolFile(name(), ports(PGPOOL).writes(), certificate(Routing.PGPOOL));
+        file.writeRules(Optional.ofNullable(output), force)
+                .ifPresent(
+                        rules ->
+                                console()
+                                        .errorLine(
+                                                "Wrote "
+                                                        + rules
+                                                        + ". Always install it together with "
+                                                        + output
+                                                        + "."));
+        return file.text();
     }
 
     private String account(Routing routing) {
@@ -339,7 +371,8 @@ final class GenerateCommand extends CtlCommand {
                                         wrong(
                                                 "keepalived requires --member with the name of the member on its host, one of "
                                                         + all.memberNames()));
-        return new KeepalivedFile(all.name(), here, all.without(here), address, device).text();
+        return new KeepalivedFile(all.name(), here, all.without(here), address, device, caFile(all))
+                .text();
     }
 
     /** The launcher says where the distribution is; else it is where the manual puts it. */

@@ -3,6 +3,7 @@ package io.matriarch.cli.generate;
 import io.matriarch.cli.client.RoutedMember;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -12,9 +13,18 @@ import java.util.Set;
  * @param port leads to the primary
  * @param readPort leads to the standbys
  * @param fastChecks notice a change of primary sooner
+ * @param caFile verifies the members that use TLS; empty if they are not verified
  */
 public record HaproxyFile(
-        String cluster, List<RoutedMember> members, int port, int readPort, boolean fastChecks) {
+        String cluster,
+        List<RoutedMember> members,
+        int port,
+        int readPort,
+        boolean fastChecks,
+        Optional<String> caFile) {
+    /** The health check of a standby that may get read-only clients. */
+    static final String STANDBY_CHECK = "/replica?replication_state=streaming&lag=16MB";
+
     private static final String FAST_CHECKS =
             """
                 # Paused poolers wait until HAProxy has noticed a switchover. A slow response is still no failure.
@@ -75,7 +85,7 @@ public record HaproxyFile(
             backend standbys
                 balance leastconn
                 # A standby gets clients only while it streams, and lags by at most 16 MB of WAL.
-                option httpchk OPTIONS /replica?replication_state=streaming&lag=16MB
+                option httpchk OPTIONS %10$s
                 http-check expect status 200
                 # Its sessions outlast a switchover or a burst of WAL, which fail the check for less than 3 s.
                 # A standby that does not accept a connection gets no more clients.
@@ -97,13 +107,14 @@ public record HaproxyFile(
                 option dontlog-normal
                 retries 0
                 timeout connect 4s
-                server %1$s %4$s ssl verify none check port %5$d
+                server %1$s %4$s ssl verify %6$s check port %5$d
             """;
 
     public String text() {
         Set<String> taken = new HashSet<>();
         StringBuilder servers = new StringBuilder();
         StringBuilder relays = new StringBuilder();
+        String verify = caFile.map("required ca-file "::concat).orElse("none");
         for (RoutedMember member : members) {
             String name = name(member, taken);
             String check = directCheck(member);
@@ -112,7 +123,7 @@ public record HaproxyFile(
                 check = " addr " + relay + " port " + port;
                 relays.append(
                         TLS_RELAY.formatted(
-                                name, relay, port, member.rest(), member.rest().port()));
+                                name, relay, port, member.rest(), member.rest().port(), verify));
             }
             servers.append("    server %s %s check%s\n".formatted(name, member.postgres(), check));
         }
@@ -126,7 +137,8 @@ public record HaproxyFile(
                 ipv6(readPort),
                 fastChecks ? FAST_CHECKS + (tls ? "" : FAST_CHECK_TIMEOUT) : "",
                 tls ? TLS_COMMENT + relays : "",
-                tls ? TLS_CHECK_TIMEOUT : "");
+                tls ? TLS_CHECK_TIMEOUT : "",
+                STANDBY_CHECK);
     }
 
     /** Only where IPv6 is in use: HAProxy does not start if it cannot bind an address. */

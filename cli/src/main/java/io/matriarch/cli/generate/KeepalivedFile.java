@@ -3,6 +3,7 @@ package io.matriarch.cli.generate;
 import io.matriarch.cli.client.RoutedMember;
 import io.matriarch.cli.terminal.CtlError;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,13 +17,15 @@ import java.util.stream.Stream;
  * @param others all other members
  * @param address in the notation of {@code ip}: with the bits of its network behind a slash
  * @param device the network interface that gets it
+ * @param caFile verifies the member if it uses TLS; empty if it is not verified
  */
 public record KeepalivedFile(
         String cluster,
         RoutedMember here,
         List<RoutedMember> others,
         String address,
-        String device) {
+        String device,
+        Optional<String> caFile) {
     private static final Pattern NUMBERS =
             Pattern.compile("\\d+(\\.\\d+){3}|[0-9a-fA-F.]*:[0-9a-fA-F:.]*");
 
@@ -39,13 +42,13 @@ public record KeepalivedFile(
 
             global_defs {
                 enable_script_security
-                script_user nobody
+                %s
             }
 
             # Succeeds only on the primary. After two failed checks, the host gives up the address.
             # The time limit allows for a slow TLS handshake on an overloaded host.
             vrrp_script primary {
-                script "/usr/bin/curl --silent --fail --insecure --globoff --max-time 4 --output /dev/null %s"
+                script "/usr/bin/curl --silent --fail %s --globoff --max-time 4 --output /dev/null %s"
                 interval 1
                 timeout 5
                 fall 2
@@ -69,6 +72,9 @@ public record KeepalivedFile(
                 }
             }
             """;
+
+    private static final String CA_READER =
+            "# This user must be able to read the CA file of the check.\n    script_user postgres";
 
     private static final String UNICAST =
             """
@@ -98,6 +104,8 @@ public record KeepalivedFile(
                 Comments.word(here.name()),
                 address,
                 Comments.word(cluster),
+                caFile.isPresent() ? CA_READER : "script_user nobody",
+                caFile.map("--cacert "::concat).orElse("--insecure"),
                 here.primaryCheck(),
                 device,
                 peers(),

@@ -14,13 +14,13 @@ public record NginxFile(String cluster, int port, int readPort) {
             # NGINX for the PostgreSQL cluster %1$s. Port %2$d routes to the primary, port %3$d to the standbys.
             # The upstream servers are in an included file, which the callback script writes. Generate the script with
             # "matriarchctl generate nginx --part callback", and run it with the argument "write" before you start NGINX.
+            # Then run it with the argument "watch", as a service.
 
             # Loads the stream module if NGINX was installed from packages.
             include /etc/nginx/modules-enabled/*.conf;
             pid /run/nginx.pid;
             worker_processes auto;
-            # After a change of primary, existing connections are closed after this time.
-            worker_shutdown_timeout 1s;
+            # Do not set worker_shutdown_timeout: the script reloads NGINX whenever a standby begins or ceases to lag.
 
             events {
                 worker_connections 4096;

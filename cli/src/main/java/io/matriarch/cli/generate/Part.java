@@ -22,6 +22,10 @@ public enum Part {
         return mode;
     }
 
+    public boolean hasPassword() {
+        return this == ACCOUNTS || this == SECRETS;
+    }
+
     /** The values of {@code --part}. */
     public static final class Word implements ITypeConverter<Part> {
         @Override

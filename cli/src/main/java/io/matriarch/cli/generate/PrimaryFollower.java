@@ -3,6 +3,7 @@ package io.matriarch.cli.generate;
 import io.matriarch.cli.client.RoutedMember;
 import io.matriarch.engine.config.value.HostPort;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -56,7 +57,7 @@ public enum PrimaryFollower {
             after() {
                 unread=0
                 console 10 RELOAD || unread=$?
-                resume
+                resume || return
                 return $unread
             }
             """,
@@ -95,26 +96,61 @@ public enum PrimaryFollower {
             "nginx",
             HostPort::toString,
             """
-            # If this script does not run as root, add this line to /etc/sudoers.d/matriarch:
+            # If this script does not run as root, add these lines to /etc/sudoers.d/matriarch. The second one names
+            # the user of NGINX's worker processes.
             #   postgres ALL=(root) NOPASSWD: /usr/sbin/nginx -s reload
+            #   postgres ALL=(nobody) NOPASSWD: /bin/kill
             reload='sudo --non-interactive /usr/sbin/nginx -s reload'
             [ "$(id -u)" != 0 ] || reload=${reload#sudo --non-interactive }
+            pidfile=/run/nginx.pid
 
-            # Read-only clients go to the standbys, or to the primary if no standby is reachable.
+            routes_to() { [ -e "$file" ] && [ "$(sed -n 2p "$file")" = "    server $1;" ]; }
+
+            # The standbys that stream, and lag by at most 16 MB of WAL. A lost host delays this by 1 s.
+            standbys() {
+                for member in $members; do
+                    url=${member#*@}
+                    [ "${member%%@*}" = "$1" ] || { ask "${url%/*}"'<standby>' >/dev/null && echo "${member%%@*}"; } &
+                done | sort
+            }
+
+            # Read-only clients go to the standbys, or to the primary if there is none. A new primary does not wait
+            # for their checks; the next run adds them.
             content() {
                 printf 'upstream primary {\\n    server %s;\\n}\\nupstream standbys {\\n    least_conn;\\n' "$1"
                 backup=
-                for member in $members; do
-                    [ "${member%%@*}" = "$1" ] || { printf '    server %s fail_timeout=5s;\\n' "${member%%@*}" && backup=' backup'; }
-                done
+                if [ ! -e "$file" ] || routes_to "$1"; then
+                    for standby in $(standbys "$1"); do
+                        printf '    server %s fail_timeout=5s;\\n' "$standby"
+                        backup=' backup'
+                    done
+                fi
                 printf '    server %s%s;\\n}\\n' "$1" "$backup"
             }
 
-            before() { :; }
+            workers() { [ ! -e "$pidfile" ] || pgrep --parent "$(cat "$pidfile")" || :; }
 
-            after() { $reload; }
+            # The .moved file marks a change of primary whose sessions are still to be closed.
+            before() { routes_to "$1" || create "$file.moved"; }
+
+            # After a reload, the former worker processes keep their sessions. So a change of the standbys disturbs no
+            # client. After a change of primary, they are stopped, because a lost host closes no session.
+            after() {
+                former=$(workers)
+                $reload || return
+                [ -e "$file.moved" ] || return 0
+                [ -z "$former" ] || sleep 1
+                for worker in $(workers | grep -xF "$former"); do
+                    kill "$worker" 2>/dev/null || [ ! -e "/proc/$worker" ] ||
+                        sudo --non-interactive -u "$(stat -c %U "/proc/$worker")" /bin/kill "$worker" ||
+                        say "could not close the sessions of NGINX process $worker; check the sudoers lines in this script"
+                done
+                rm -f "$file.moved"
+            }
             """,
-            "",
+            """
+            #                       NGINX needs that service on every host, because it follows the standbys' lag
+            """,
             "");
 
     private static final String TEXT =
@@ -140,6 +176,8 @@ public enum PrimaryFollower {
             <members>'
             # The user that runs this script needs write access to the directory of this file.
             file=<file>
+            # The CA of the members' certificates. Without one, they are not verified.
+            ca=<ca>
 
             say() { echo "<name>: $*" >&2; }
 
@@ -147,6 +185,10 @@ public enum PrimaryFollower {
                 say "$*"
                 exit 1
             }
+
+            [ -z "$ca" ] || [ -r "$ca" ] || fail "could not read the CA file $ca; generate this script with --ca-file"
+            verify=${ca:+--cacert $ca}
+            ask() { curl --silent --fail ${verify:---insecure} --globoff --noproxy '*' --max-time 1 "$1"; }
 
             # An earlier run as root may have left files that this user can replace, but not write.
             create() { [ -e "$1" ] || (umask 022 && : >"$1"); }
@@ -162,7 +204,7 @@ public enum PrimaryFollower {
             # Prints the address of the member that holds the leader lease and accepts writes.
             find_primary() {
                 for member in $members; do
-                    case $(curl --silent --fail --insecure --globoff --noproxy '*' --max-time 1 "${member#*@}") in
+                    case $(ask "${member#*@}") in
                         *'"role": "primary"'*)
                             echo "${member%%@*}"
                             return
@@ -188,9 +230,10 @@ public enum PrimaryFollower {
                     return
                 fi
                 create "$file.open"
-                before
+                before "$1"
                 replace "$new"
-                after
+                # The service tries again, for example while <program> is still starting.
+                after || { [ "$action" = watch ] && return; exit 1; }
                 rm -f "$file.open"
                 say "now routing to $1"
             }
@@ -198,7 +241,8 @@ public enum PrimaryFollower {
             # The lock prevents concurrent updates. On NFS, it needs a file that is open for writing.
             create "$file.lock"
             if [ -w "$file.lock" ]; then exec 9>"$file.lock"; else exec 9<"$file.lock"; fi
-            case ${1-} in
+            action=${1-}
+            case $action in
             write)
                 flock 9
                 primary=$(await_primary)
@@ -254,13 +298,17 @@ public enum PrimaryFollower {
 
     /**
      * @param port of the program
+     * @param caFile verifies the members that use TLS; empty if they are not verified
      */
-    public String script(String cluster, List<RoutedMember> members, int port) {
+    public String script(
+            String cluster, List<RoutedMember> members, int port, Optional<String> caFile) {
         return TEXT.replace("<pieces>", pieces)
                 .replace("<usage>", usage)
                 .replace("<verbs>", verbs)
                 .replace("<port>", Integer.toString(port))
                 .replace("<file>", file())
+                .replace("<ca>", caFile.orElse(""))
+                .replace("<standby>", HaproxyFile.STANDBY_CHECK)
                 .replace("<name>", program + "-callback")
                 .replace("<program>", program)
                 .replace("<members>", members(members))

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * What {@code generate} can write a configuration for, and the options that mean something there.
  */
 public enum Routing {
-    HAPROXY("--port", "--fast-checks"),
+    HAPROXY("--port", "--fast-checks", "--ca-file"),
     PGBOUNCER(
             "--port",
             "--user",
@@ -20,9 +20,10 @@ public enum Routing {
             "--admin-user",
             "--tls-cert",
             "--tls-key",
-            "--no-tls"),
-    KEEPALIVED("--member", "--address", "--interface"),
-    NGINX("--port", "--part"),
+            "--no-tls",
+            "--ca-file"),
+    KEEPALIVED("--member", "--address", "--interface", "--ca-file"),
+    NGINX("--port", "--part", "--ca-file"),
     PGPOOL("--port", "--user", "--part", "--tls-cert", "--tls-key", "--no-tls"),
     SYSTEMD("--user", "--from");
 
@@ -42,6 +43,10 @@ public enum Routing {
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    public boolean hasCallback() {
+        return this == PGBOUNCER || this == NGINX;
     }
 
     /** An option without effect would be taken for one with an effect: what to say of it. */

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
@@ -39,6 +40,7 @@ public final class Console {
     private Optional<StringBuilder> picture = Optional.empty();
 
     private boolean drawn;
+    private Optional<Path> outputPath = Optional.empty();
 
     /**
      * @param terminal whether a person sits in front: both input and output are a terminal
@@ -49,6 +51,16 @@ public final class Console {
         this.out = out;
         this.err = err;
         this.terminal = terminal;
+    }
+
+    /** Tells it that the output is that of this process. */
+    public void usesProcessOutput() {
+        outputPath = Optional.of(Path.of("/proc/self/fd/1"));
+    }
+
+    /** Where the output goes, which can be a file, a pipe or a terminal. */
+    public Optional<Path> outputPath() {
+        return outputPath;
     }
 
     /** For text that somebody else lays out. */
