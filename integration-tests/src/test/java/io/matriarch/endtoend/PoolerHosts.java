@@ -63,6 +63,8 @@ public final class PoolerHosts {
         List<Manual.Block> steps = Manual.chapter(PAGE, "Set up");
         for (int host = 0; host < ports.size(); host++) {
             Account.choose().own(Files.createDirectory(file(host, "")));
+            // As PgBouncer's package does.
+            Account.choose().own(Files.createFile(file(host, "userlist.txt")));
         }
         run(0, steps.get(0));
         for (int host = 0; host < ports.size(); host++) {
