@@ -136,7 +136,7 @@ static void tell(int file, const char *text) {
 static int kill_all(void) {
     int most = 0;
     int64_t next_look = MILLISECOND;
-    for (int count; (count = server_signal_all(SIGKILL)) != 0;) {
+    for (int count; (count = server_kill_all()) != 0;) {
         most = count > most ? count : most;
         pause_for(next_look);
         /* One that hangs in its disk ends when that lets it go. */
@@ -175,7 +175,7 @@ static void end_server(void) {
 /* What is due. */
 static void act(void) {
     if (!is_armed()) return;
-    if (now() >= kill_at || (stopping && server_signal_all(0) == 0)) {
+    if (now() >= kill_at || (stopping && server_count() == 0)) {
         end_server();
     } else if (now() >= stop_at) {
         stop_at = NOTHING;

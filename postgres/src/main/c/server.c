@@ -146,10 +146,19 @@ static int signal_each(bool (*matches)(pid_t), int signal) {
 
 static bool is_other_process(pid_t pid) { return pid != postmaster && server_has_process(pid); }
 
-int server_signal_all(int signal) {
-    /* The postmaster comes first, so that it starts no more processes. */
-    if (server_find_postmaster() > 0) kill(postmaster, signal);
-    int others = signal_each(is_other_process, signal);
+int server_count(void) {
+    server_find_postmaster();
+    return signal_each(server_has_process, 0);
+}
+
+/*
+ * The postmaster is killed last. A child that sees it die stops waiting for the synchronous standbys, and goes on: an apply worker then
+ * confirms changes to its publisher that no standby has. Until then the postmaster is suspended, so that it starts no process.
+ */
+int server_kill_all(void) {
+    if (server_find_postmaster() > 0) kill(postmaster, SIGSTOP);
+    int others = signal_each(is_other_process, SIGKILL);
+    if (postmaster > 0) kill(postmaster, SIGKILL);
     return others < 0 ? -1 : others + (postmaster > 0);
 }
 

@@ -17,8 +17,11 @@ pid_t server_find_postmaster(void);
 
 bool server_has_process(pid_t pid);
 
-/* Sends a signal to all processes of the server, and returns their number, or -1 if /proc could not be listed. Signal 0 only counts. */
-int server_signal_all(int signal);
+/* Returns the number of processes of the server, or -1 if /proc could not be listed. */
+int server_count(void);
+
+/* Sends SIGKILL to all processes of the server, and returns the same number. */
+int server_kill_all(void);
 
 /* Requests a fast shutdown. Returns false if no process was found. */
 bool server_request_shutdown(void);

@@ -7,6 +7,7 @@ import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,10 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Ends every process of the server for certain.
  *
- * <p>A backend is a session of its own and goes on with its work after its postmaster was killed.
- * So the postmaster's descendants are listed, it is killed (it can start nothing more), then they
- * are; and then everything of a PostgreSQL program that still works in the data directory, until
- * there is nothing.
+ * <p>The postmaster is killed after its children. A child that sees it die stops waiting for the
+ * synchronous standbys, and goes on: an apply worker then confirms changes to its publisher that no
+ * standby has. Last come all PostgreSQL processes that still work in the data directory.
  *
  * <p>This is the end of every way to fence. So it starts no process, reads nothing but memory and
  * /proc, and says what it has to say after it has killed.
@@ -74,12 +74,17 @@ public final class Killer {
         long reportAt = System.nanoTime() + FIRST_REPORT.toNanos();
         boolean stuck = false;
         Set<ServerProcess> seen = new LinkedHashSet<>(children);
-        Optional<String> blind = postmaster.flatMap(server -> list(server, seen));
-        postmaster.ifPresent(ServerProcess::kill);
+        Optional<String> blind = postmaster.flatMap(server -> killTree(server, seen));
         while (true) {
             seen.forEach(ServerProcess::kill);
             List<ServerProcess> left = remains.get();
-            seen.addAll(left);
+            for (ServerProcess process : left) {
+                // This can be a postmaster that the daemon has not seen yet.
+                if (!seen.contains(process)) {
+                    Optional<String> why = killTree(process, seen);
+                    blind = why.isPresent() ? why : blind;
+                }
+            }
             if (left.isEmpty() && seen.stream().noneMatch(ServerProcess::alive)) {
                 return;
             }
@@ -106,19 +111,37 @@ public final class Killer {
     }
 
     /**
-     * Adds the server and all that it has started.
+     * Kills the descendants of a process, and then the process. A postmaster that has lost a child
+     * starts no session and no worker before it has finished a crash recovery.
      *
-     * @return why that is not all, if so
+     * @param killed gets all of these processes
+     * @return why the descendants could not be listed, if so
      */
-    private static Optional<String> list(ServerProcess server, Set<ServerProcess> to) {
-        to.add(server);
+    private static Optional<String> killTree(ServerProcess root, Set<ServerProcess> killed) {
         try {
-            for (long pid : ProcFs.descendants(server.pid())) {
-                ServerProcess.of(pid).ifPresent(to::add);
-            }
+            List<Long> listed = ProcFs.descendants(root.pid());
+            killEach(listed, killed);
+
+            // These were started before the postmaster lost its first child.
+            Set<Long> late = new LinkedHashSet<>(ProcFs.children(root.pid()));
+            listed.forEach(late::remove);
+            killEach(late, killed);
             return Optional.empty();
         } catch (ProcFs.Unreadable e) {
             return Optional.of(String.valueOf(e.getMessage()));
+        } finally {
+            root.kill();
+            killed.add(root);
+        }
+    }
+
+    private static void killEach(Collection<Long> pids, Set<ServerProcess> killed) {
+        for (long pid : pids) {
+            Optional<ServerProcess> process = ServerProcess.of(pid);
+            if (process.isPresent()) {
+                process.get().kill();
+                killed.add(process.get());
+            }
         }
     }
 
