@@ -10,6 +10,7 @@ import io.matriarch.upgrade.UpgradeLab;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -64,17 +65,6 @@ class ConsumerSlotsTest {
                                 "pg_recvlogical.log");
         workload = Workload.start(cluster);
         awaitDelivery(primary, "first");
-
-        for (Node standby : cluster.others(primary)) {
-            cluster.await("the warning", () -> reports(standby, "no usable copy of logical slots"));
-        }
-        HttpResponse<String> refusal =
-                primary.request("POST", "/switchover", "{\"leader\": \"node1\"}");
-        assertThat(refusal.body())
-                .contains("no usable copy of logical slots \"recv\", \"subscription\"");
-        for (Node standby : cluster.others(primary)) {
-            ctl("restart", MemberFile.SCOPE, standby.name(), "--force");
-        }
         primary = awaitCopies();
 
         cluster.switchover(primary, cluster.awaitSynchronous(primary, cluster.others(primary)));
@@ -111,32 +101,51 @@ class ConsumerSlotsTest {
     }
 
     @Test
-    void onlyASlotThatLastsRestartsAStandbyAndAPhysicalSlotIsLeftAlone() throws Throwable {
+    void onlyAConsumersLogicalSlotRestartsAStandbyAndAPhysicalSlotIsLeftAlone() throws Throwable {
         Node primary = start(18, 2);
         Node standby = cluster.others(primary).getFirst();
         long postmaster = standby.postmaster();
         cluster.run(client("pg_receivewal", "--slot=wal", "--create-slot"));
-        primary.execute(
-                "select pg_create_logical_replication_slot(n, 'pgoutput') from unnest('{brief,lasting,pg_1_sync_2_3}'::name[]) n");
+        primary.execute("select pg_create_logical_replication_slot('pg_1_sync_2_3', 'pgoutput')");
+        try (Connection session = primary.connect()) {
+            Node.column(
+                    session,
+                    "select pg_create_logical_replication_slot('temporary', 'pgoutput', true)");
+            cluster.during(
+                    Duration.ofMinutes(1),
+                    () -> assertThat(standby.postmaster()).isEqualTo(postmaster));
+        }
 
-        cluster.during(
-                Duration.ofMinutes(4),
-                () -> assertThat(standby.postmaster()).isEqualTo(postmaster));
-        primary.execute("select pg_drop_replication_slot('brief')");
-
-        cluster.awaitWithin(
-                Duration.ofMinutes(3),
-                "the copy",
-                () -> standby.column(LOGICAL).equals(List.of("lasting")));
+        // The second slot has the name of the first, which was short-lived.
+        for (int round = 0; round < 2; round++) {
+            primary.execute("select pg_create_logical_replication_slot('cdc', 'pgoutput')");
+            cluster.awaitWithin(
+                    Duration.ofMinutes(1),
+                    "the copy",
+                    () -> standby.column(LOGICAL).equals(List.of("cdc")));
+            primary.execute("select pg_drop_replication_slot('cdc')");
+            cluster.await("the end of the copy", () -> standby.column(LOGICAL).isEmpty());
+        }
         assertThat(primary.column("select slot_name from pg_replication_slots")).contains("wal");
     }
 
     @Test
-    void aFailoverBeforeTheCopyIsReadyReportsTheLoss() throws Exception {
+    void withoutACopyASwitchoverIsRefusedAndAFailoverReportsTheLoss() throws Exception {
         Node primary = start(15, 2);
         Node standby = cluster.awaitSynchronous(primary, cluster.others(primary));
+        cluster.await(
+                "the leader's slot",
+                () ->
+                        standby.column("select slot_name from pg_replication_slots")
+                                .contains("node1"));
+        standby.execute(
+                "select pg_create_physical_replication_slot('no_room_' || n) from generate_series(1,"
+                        + " current_setting('max_replication_slots')::int - (select count(*) from pg_replication_slots)) n");
         primary.execute("select pg_create_logical_replication_slot('cdc', 'pgoutput')");
         cluster.await("the warning", () -> reports(standby, "logical_slot_not_ready"));
+        HttpResponse<String> refusal =
+                primary.request("POST", "/switchover", "{\"leader\": \"node1\"}");
+        assertThat(refusal.body()).contains("no usable copy of logical slot \"cdc\"");
 
         primary.kill();
         cluster.awaitPrimary(List.of(standby));

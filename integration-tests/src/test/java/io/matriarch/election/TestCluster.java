@@ -195,6 +195,18 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback,
                 });
     }
 
+    /** Waits until each standby has restarted for a logical slot, and streams again. */
+    public void awaitSlotCopies(Node primary, String slot) {
+        for (Node standby : others(primary)) {
+            await(
+                    "the copy of " + slot + " on " + standby.name(),
+                    () ->
+                            standby.column("select slot_name from pg_replication_slots")
+                                    .contains(slot));
+        }
+        awaitHealthy();
+    }
+
     /** Waits until PostgreSQL, the DCS and the term name one of these members as synchronous. */
     public Node awaitSynchronous(Node primary, List<Node> candidates) {
         return awaitSynchronous(primary, candidates, true);

@@ -206,6 +206,7 @@ class IncidentsTest {
     @Test
     void aLogicalSlotLosesItsWal() throws Exception {
         primary.execute("select pg_create_logical_replication_slot('debezium', 'pgoutput')");
+        cluster.awaitSlotCopies(primary, "debezium");
         cluster.await(
                 "the invalidation",
                 () -> {

@@ -166,6 +166,7 @@ class PrimaryProblemsTest {
         operator.awaitNoProblems();
 
         primary.value("select pg_create_logical_replication_slot('manual', 'pgoutput')");
+        cluster.awaitSlotCopies(primary, "manual");
         Operator.switchWal(primary, 4);
         cluster.await(
                 "the slot's lag",

@@ -227,6 +227,7 @@ class MajorUpgradeTest {
         String binDir = UpgradeLab.binDir(17);
         Node standby = cluster.others(leader).get(0);
         leader.execute("select pg_create_logical_replication_slot('consumer', 'pgoutput')");
+        cluster.awaitSlotCopies(leader, "consumer");
         leader.execute("create extension adminpack; create table odd (p regproc)");
         standby.execute("alter system set old_snapshot_threshold = -1");
         standby.execute("select pg_wal_replay_pause()");

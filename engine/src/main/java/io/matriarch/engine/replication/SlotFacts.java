@@ -45,4 +45,9 @@ public record SlotFacts(
     public int primaryTimeline() {
         return primaryBranch.map(Branch::timeline).orElse(0);
     }
+
+    /** False while the DCS has lost {@code /status}, which then says nothing about any slot. */
+    boolean hasStatus() {
+        return !view.status().optime().isZero() || !view.status().slots().isEmpty();
+    }
 }

@@ -3,7 +3,6 @@ package io.matriarch.engine.replication;
 import io.matriarch.engine.model.SlotSettings.Decoding;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,12 +23,14 @@ public record SlotPlan(
      * @param missing the slots to fetch from the leader
      * @param awaited the slots that must be fetched before it restarts
      * @param young the slots that are not worth a restart yet, because they may soon be dropped
+     * @param dropped the slots that their consumers have dropped since the last plan
      */
     public record Copies(
             Set<String> present,
             Map<String, Decoding> missing,
             Set<String> awaited,
-            Set<String> young) {
+            Set<String> young,
+            Set<String> dropped) {
         public boolean justifyRestart(Set<String> fetched) {
             return !young.containsAll(fetched) && fetched.containsAll(awaited);
         }
@@ -40,25 +41,17 @@ public record SlotPlan(
      *
      * @param claims on the slots that exist, or are being created
      * @param primaryTimeline as in the last facts; empty on a standby
-     * @param missing the names of {@link Copies#missing}
-     * @param missingSince when those have last changed
-     * @param matureAt for each published slot of a consumer, when it is worth a restart; empty
-     *     before the first status of a leader
      */
     public record Memory(
-            Map<String, SlotClaim> claims,
-            OptionalInt primaryTimeline,
-            Set<String> missing,
-            long missingSince,
-            Optional<Map<String, Long>> matureAt) {
+            Map<String, SlotClaim> claims, OptionalInt primaryTimeline, RestartSchedule schedule) {
         public static final Memory INITIAL =
-                new Memory(Map.of(), OptionalInt.empty(), Set.of(), 0, Optional.empty());
+                new Memory(Map.of(), OptionalInt.empty(), RestartSchedule.INITIAL);
 
         /** The same with the claims that this daemon or an earlier one has saved. */
         public Memory withSaved(Map<String, SlotClaim> saved) {
             Map<String, SlotClaim> all = new TreeMap<>(saved);
             all.putAll(claims);
-            return new Memory(all, primaryTimeline, missing, missingSince, matureAt);
+            return new Memory(all, primaryTimeline, schedule);
         }
     }
 }

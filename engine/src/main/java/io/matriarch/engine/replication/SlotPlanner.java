@@ -1,19 +1,14 @@
 package io.matriarch.engine.replication;
 
-import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
-import io.matriarch.engine.model.SlotName;
-import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.model.SlotSettings.Decoding;
-import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.replication.SlotAction.Notice;
 import io.matriarch.engine.replication.WantedSlots.Wanted;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +25,7 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>it has a {@link SlotClaim} and is not needed, or blocks PostgreSQL's slot synchronization
- *       ({@link #isObsolete});
+ *       ({@link SlotOwnership});
  *   <li>it differs from its definition, and can be replaced ({@link #replace});
  *   <li>it is a standby's copy that has lost its WAL ({@link #adjustLogical});
  *   <li>it is physical, and has lost its WAL, retains none, or holds back VACUUM ({@link
@@ -40,20 +35,9 @@ import java.util.TreeSet;
  * <p>The slot for the WAL archive follows the {@link ArchivePlanner}, also without the DCS.
  */
 public final class SlotPlanner {
-    /**
-     * One cycle each: the leader creates a slot, it publishes the slot, and a standby reads that.
-     */
-    private static final int COPY_WAIT_CYCLES = 3;
-
-    private static final Duration CREATION_TIME = Duration.ofSeconds(10);
-
-    /** A consumer's slot that is dropped sooner restarts no standby. */
-    private static final Duration MATURITY = Duration.ofMinutes(5);
-
     private final SlotFacts facts;
-    private final SlotSettings configured;
     private final LogicalSlots published;
-    private final Map<String, SlotClaim> claims;
+    private final SlotOwnership ownership;
     private final SlotPlan.Memory memory;
     private final ClusterView view;
     private final boolean primary;
@@ -67,14 +51,13 @@ public final class SlotPlanner {
         this.facts = facts;
         this.memory = memory;
         this.view = facts.view();
-        this.configured = SlotSettings.of(facts.settings().document());
         this.published = view.status().logicalSlots();
-        this.claims = new TreeMap<>(memory.claims());
         this.primary = facts.role() == Role.PRIMARY;
         this.wanted =
                 facts.useSlots()
                         ? WantedSlots.of(facts.me(), facts.role(), facts.settings(), view)
                         : Map.of();
+        this.ownership = new SlotOwnership(memory, facts, wanted);
     }
 
     public static SlotPlan plan(SlotPlan.Memory memory, SlotFacts facts) {
@@ -82,12 +65,11 @@ public final class SlotPlanner {
     }
 
     private SlotPlan plan() {
-        claim();
         Map<String, Wanted> remaining = new TreeMap<>(wanted);
         facts.slots()
                 .forEach(
                         (name, slot) -> {
-                            if (isObsolete(name, slot)) {
+                            if (ownership.isObsolete(name, slot)) {
                                 drop(name);
                                 remaining.remove(name);
                             }
@@ -98,84 +80,19 @@ public final class SlotPlanner {
             enableFailover();
         }
 
-        Optional<Map<String, Long>> matureAt = matureAt();
-        Set<String> young = new TreeSet<>(matureAt.orElse(Map.of()).keySet());
-        young.removeIf(
-                name ->
-                        facts.now() - matureAt.orElseThrow().get(name) >= 0
-                                || configured.permanent().containsKey(name));
+        RestartSchedule schedule = memory.schedule().next(facts, missing.keySet());
+        Set<String> young = schedule.young(facts);
         awaited.removeAll(young);
-
-        // The restart waits for all new slots, but only while more of them become available.
-        long since =
-                missing.keySet().equals(memory.missing()) ? memory.missingSince() : facts.now();
-        Duration wait =
-                facts.settings().loopWait().multipliedBy(COPY_WAIT_CYCLES).plus(CREATION_TIME);
         return new SlotPlan(
                 actions,
                 new SlotPlan.Copies(
                         copies,
                         missing,
-                        facts.now() - since < wait.toNanos() ? awaited : Set.of(),
-                        young),
-                hasLogicalSlots(),
-                new SlotPlan.Memory(claims, primaryTimeline(), missing.keySet(), since, matureAt));
-    }
-
-    /** The local slots count too, because {@code /status} can be missing, or be Patroni's. */
-    private boolean hasLogicalSlots() {
-        return !published.required().isEmpty()
-                || facts.slots().entrySet().stream()
-                        .filter(slot -> slot.getValue().decoding().isPresent())
-                        .filter(slot -> claims.containsKey(slot.getKey()))
-                        .anyMatch(
-                                slot ->
-                                        !configured.ignores(
-                                                slot.getKey(), slot.getValue().decoding()));
-    }
-
-    private void claim() {
-        // The name of a dropped slot is forgotten, because a consumer may use it for another.
-        claims.keySet()
-                .removeIf(name -> !facts.slots().containsKey(name) && !facts.busy().contains(name));
-        // A former primary may have got a slot just before its demotion.
-        if (primary || memory.primaryTimeline().isPresent()) {
-            facts.slots()
-                    .forEach(
-                            (name, slot) -> {
-                                if (slot.decoding().isPresent()) {
-                                    claims.putIfAbsent(name, SlotClaim.REPLICATED);
-                                }
-                            });
-        }
-        wanted.forEach(
-                (name, goal) ->
-                        claims.put(
-                                name,
-                                goal.decoding().isEmpty()
-                                                || configured.permanent().containsKey(name)
-                                        ? SlotClaim.CONFIGURED
-                                        : SlotClaim.REPLICATED));
-    }
-
-    /** The slots that a new daemon finds are of unknown age, and it copies them at once. */
-    private Optional<Map<String, Long>> matureAt() {
-        if (!hasStatus()) {
-            return memory.matureAt();
-        }
-        long ofNewSlot = facts.now() + (memory.matureAt().isEmpty() ? 0 : MATURITY.toNanos());
-        Map<String, Long> known = memory.matureAt().orElse(Map.of());
-        Map<String, Long> times = new TreeMap<>();
-        published
-                .consumers()
-                .keySet()
-                .forEach(it -> times.put(it, known.getOrDefault(it, ofNewSlot)));
-        return Optional.of(times);
-    }
-
-    /** False while the DCS has lost {@code /status}, which then says nothing about any slot. */
-    private boolean hasStatus() {
-        return !view.status().optime().isZero() || !view.status().slots().isEmpty();
+                        schedule.waitsForMoreSlots(facts) ? awaited : Set.of(),
+                        young,
+                        memory.schedule().droppedIn(schedule)),
+                ownership.hasLogicalSlots(),
+                new SlotPlan.Memory(ownership.claims(), primaryTimeline(), schedule));
     }
 
     /** A slot that is missing later than in the first plan is new, or was dropped on purpose. */
@@ -223,77 +140,6 @@ public final class SlotPlanner {
         return !primaryTimeline().equals(memory.primaryTimeline());
     }
 
-    private boolean isObsolete(String name, ReplicationSlot slot) {
-        boolean needed =
-                slot.decoding().isPresent()
-                        ? mayLeadAgain()
-                        : slot.restart().isZero() && facts.listed().contains(name);
-        if (needed
-                || name.equals(ArchiveProgress.SLOT)
-                || (facts.settings().pause() && !wanted.containsKey(name))) {
-            return false;
-        }
-        return blocksSynchronization(name, slot)
-                || (!wanted.containsKey(name) && isOursToDrop(name, slot));
-    }
-
-    /**
-     * A primary needs its logical slots again if its demotion, or that of its cluster, is undone.
-     */
-    private boolean mayLeadAgain() {
-        if (primary) {
-            return facts.settings().otherSite().isPresent();
-        }
-        return !leads(facts.role())
-                && view.leaderMember()
-                        .filter(leader -> !leader.name().equals(facts.me()))
-                        .flatMap(Member::role)
-                        .filter(SlotPlanner::leads)
-                        .isEmpty();
-    }
-
-    private static boolean leads(Role role) {
-        return role == Role.PRIMARY || role == Role.STANDBY_LEADER;
-    }
-
-    /** PostgreSQL synchronizes no slot while a standby has its own slot with one of the names. */
-    private boolean blocksSynchronization(String name, ReplicationSlot slot) {
-        return facts.useSlots()
-                && facts.role() == Role.REPLICA
-                && slot.decoding().isPresent()
-                && !slot.synced()
-                && isLeftToPostgres(name, slot);
-    }
-
-    private boolean isLeftToPostgres(String name, ReplicationSlot slot) {
-        return isFailoverSlot(name) || (slot.failover() && facts.synchronizes());
-    }
-
-    private boolean isFailoverSlot(String name) {
-        return published.failover().contains(name);
-    }
-
-    private boolean isOursToDrop(String name, ReplicationSlot slot) {
-        if (configured.ignores(name, slot.decoding())) {
-            return false;
-        }
-        if (slot.decoding().isEmpty() && (isOfMember(name) || name.equals(StandbyNames.NOBODY))) {
-            return true;
-        }
-        if (!facts.useSlots() || !claims.containsKey(name) || (slot.synced() && !primary)) {
-            return false;
-        }
-        return switch (claims.get(name)) {
-            case CONFIGURED -> true;
-            case REPLICATED -> !primary && hasStatus();
-        };
-    }
-
-    private boolean isOfMember(String name) {
-        return view.status().retainSlots().contains(name)
-                || view.members().keySet().stream().map(SlotName::of).anyMatch(name::equals);
-    }
-
     private void adjust(String name, Wanted goal) {
         ReplicationSlot slot = facts.slots().get(name);
         if (slot == null) {
@@ -318,7 +164,7 @@ public final class SlotPlanner {
             actions.add(new SlotAction.CreatePhysical(name, !facts.listed().contains(name)));
         } else if (primary && published.mayCreate(name)) {
             actions.add(new SlotAction.CreateLogical(name, goal.decoding().get()));
-        } else if (!primary && !isFailoverSlot(name)) {
+        } else if (!primary && !published.failover().contains(name)) {
             awaited.add(name);
             if (!goal.position().isZero()) {
                 missing.put(name, goal.decoding().get());
@@ -363,7 +209,7 @@ public final class SlotPlanner {
             }
         } else if (!primary
                 && !slot.synced()
-                && !isLeftToPostgres(name, slot)
+                && !ownership.isLeftToPostgres(name, slot)
                 && !goal.position().isZero()) {
             copies.add(name);
             if (goal.position().after(slot.confirmed()) && !slot.active() && !isStatusOutdated()) {
@@ -415,7 +261,7 @@ public final class SlotPlanner {
                         ? new SlotAction.Report(name, Notice.ACTIVE, slot.confirmed())
                         : new SlotAction.Drop(name));
         if (!slot.active() && !wanted.containsKey(name)) {
-            claims.remove(name); // Its consumer may create it again before the next plan.
+            ownership.release(name); // Its consumer may create it again before the next plan.
         }
         return !slot.active();
     }

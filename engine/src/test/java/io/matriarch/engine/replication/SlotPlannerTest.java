@@ -15,6 +15,7 @@ import io.matriarch.engine.model.SlotSettings.Decoding;
 import io.matriarch.engine.replication.SlotAction.Notice;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,16 +157,58 @@ class SlotPlannerTest {
     }
 
     @Test
-    void aConsumersSlotIsFetchedAtOnceButRestartsAStandbyOnlyAfterFiveMinutes() {
-        document.remove("slots");
-        published.put("a", CONFIRMED);
-        onStandby();
+    void aConsumersSlotIsFetchedAtOnceAndRestartsAStandbyWithinSeconds() {
+        withoutConsumersSlot();
         publishConsumersSlot(2);
         assertThat(onStandby().copies().missing()).containsOnlyKeys("orders");
-        now = Duration.ofSeconds(299).toNanos();
-        assertThat(onStandby().copies().justifyRestart(Set.of("orders"))).isFalse();
-        now = Duration.ofSeconds(300).toNanos();
-        assertThat(onStandby().copies().justifyRestart(Set.of("orders"))).isTrue();
+        assertThat(secondsUntilRestart()).isEqualTo(5);
+    }
+
+    @Test
+    void shortLivedSlotsSoonRestartNoStandby() {
+        withoutConsumersSlot();
+        List<Integer> waits = new ArrayList<>();
+        for (int slot = 0; slot < 5; slot++) {
+            publishConsumersSlot(2);
+            long created = now;
+            waits.add(secondsUntilRestart());
+            now = Math.max(now, created + Duration.ofSeconds(slot < 2 ? 60 : 240).toNanos());
+            assertThat(withoutConsumersSlot().copies().dropped()).containsExactly("orders");
+        }
+        assertThat(waits).containsExactly(5, 20, 80, 300, 300);
+
+        now += Duration.ofHours(1).toNanos();
+        publishConsumersSlot(2);
+        assertThat(secondsUntilRestart()).as("after a quiet hour").isEqualTo(5);
+    }
+
+    @Test
+    void aSlotThatHasLastedOrHasRestartedNoStandbyDelaysNoOther() {
+        withoutConsumersSlot();
+        for (int seconds : List.of(4, 300)) {
+            publishConsumersSlot(2);
+            onStandby();
+            now += Duration.ofSeconds(seconds).toNanos();
+            withoutConsumersSlot();
+        }
+        publishConsumersSlot(2);
+        assertThat(secondsUntilRestart()).isEqualTo(5);
+    }
+
+    private SlotPlan withoutConsumersSlot() {
+        document.remove("slots");
+        logical = LogicalSlots.NONE;
+        published.put("a", CONFIRMED);
+        return onStandby();
+    }
+
+    private int secondsUntilRestart() {
+        int seconds = 0;
+        while (seconds < 1000 && !onStandby().copies().justifyRestart(Set.of("orders"))) {
+            seconds++;
+            now += Duration.ofSeconds(1).toNanos();
+        }
+        return seconds;
     }
 
     @Test

@@ -82,7 +82,7 @@ public final class SlotCopies {
         myTurn = !fetched.isEmpty();
     }
 
-    /** The leader has replaced this slot, so its last copy has not failed. */
+    /** The leader has dropped or replaced this slot, so its last copy has not failed. */
     synchronized void forgetAttempts(String name) {
         attempts.remove(name);
     }

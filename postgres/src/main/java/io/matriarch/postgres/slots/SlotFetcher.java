@@ -57,6 +57,7 @@ public final class SlotFetcher {
             lastServer = server;
             lastLeader = facts.view().leader();
         }
+        plan.dropped().forEach(copies::forgetAttempts);
         facts.replaceable().forEach(check -> copies.forgetAttempts(check.name()));
         Optional<Member> leader =
                 facts.view().leaderMember().filter(member -> !member.name().equals(facts.me()));

@@ -55,7 +55,7 @@ final class LogicalSlotChecks {
         String remedy =
                 slots.failover().containsAll(missing)
                         ? "let the consumer advance the slot, and check that pg_hba lets the replication user connect to a database; PostgreSQL's log on this member has the errors, and a cascading replica cannot have failover slots"
-                        : "a standby restarts by itself to load the copy of a slot that a consumer created 5 minutes ago; restart it to load the copy sooner; if that does not help, see its log, and check that use_slots is on";
+                        : "a standby restarts by itself to load the copy, but waits up to 5 minutes after short-lived slots; restart it to load the copy now; if that does not help, see its log, and check that use_slots is on";
         return Optional.of(
                 Finding.of(
                                 ProblemCode.LOGICAL_SLOT_NOT_READY,
