@@ -70,7 +70,7 @@ public final class Cascade {
         return replica.position().flatMap(own -> upstream.position().map(own::minus)).orElse(0L);
     }
 
-    private static boolean isStreaming(Member member) {
+    public static boolean isStreaming(Member member) {
         return member.replicationState().equals(Optional.of("streaming"));
     }
 }

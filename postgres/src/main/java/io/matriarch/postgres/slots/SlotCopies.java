@@ -82,6 +82,10 @@ public final class SlotCopies {
         myTurn = !fetched.isEmpty();
     }
 
+    synchronized void endTurn() {
+        myTurn = false;
+    }
+
     /** The leader has dropped or replaced this slot, so its last copy has not failed. */
     synchronized void forgetAttempts(String name) {
         attempts.remove(name);

@@ -28,6 +28,7 @@ public final class SlotFetcher {
     private final RestartTurn turn;
     private final Runnable mayRestart;
     private final AtomicBoolean running = new AtomicBoolean();
+    private final AtomicBoolean turnsInterrupted = new AtomicBoolean();
     private Optional<ServerProcess> lastServer = Optional.empty();
     private Optional<String> lastLeader = Optional.empty();
 
@@ -52,6 +53,11 @@ public final class SlotFetcher {
             readiness.promoted();
             return;
         }
+        // No standby restarts meanwhile, so all would have their turn together afterwards.
+        if (facts.settings().pause() || !facts.view().leader().equals(lastLeader)) {
+            copies.endTurn();
+            turnsInterrupted.set(true);
+        }
         if (!server.equals(lastServer) || !facts.view().leader().equals(lastLeader)) {
             readiness.beginAnew();
             lastServer = server;
@@ -74,8 +80,13 @@ public final class SlotFetcher {
                     .forEach(name -> horizons.put(name, facts.slots().get(name).catalogXmin()));
             readiness.look(leader, SlotName.of(topOfChain(facts.me(), facts.view())), horizons);
             Set<String> fetched = copies.awaitingTurn();
-            if (plan.justifyRestart(fetched)) {
-                turn.await(facts.view(), fetched);
+            boolean due = plan.justifyRestart(fetched) && !facts.settings().pause();
+            if (turnsInterrupted.getAndSet(false) || !due) {
+                turn.reset();
+            }
+            if (due
+                    && turn.await(facts.view(), facts.settings().loopWait(), fetched)
+                    && !turnsInterrupted.get()) {
                 copies.beginTurn();
                 mayRestart.run();
             }

@@ -46,9 +46,21 @@ class RestartTurnTest {
                                 List.of(a, b, c).forEach(node -> cluster.apply(node, DOCUMENT));
                                 return mayRestart(b);
                             });
-            await().during(Duration.ofSeconds(2)).until(() -> !mayRestart(c));
+
+            // A synchronous standby can need two cycles of 10 s before it restarts.
+            await().during(Duration.ofSeconds(12))
+                    .atMost(LIMIT)
+                    .failFast(() -> mayRestart(c))
+                    .until(() -> cycle(cluster, DOCUMENT, b, c));
+
+            Map<String, Object> paused = Map.of("slots", DOCUMENT.get("slots"), "pause", true);
+            eventually().until(() -> cycle(cluster, paused, b, c) && !mayRestart(b));
+            eventually().until(() -> cycle(cluster, DOCUMENT, b, c) && mayRestart(b));
+            assertThat(mayRestart(c)).isFalse();
+
             b.mustRun(new PostgresAction.Restart(LIMIT));
-            await().atMost(Duration.ofSeconds(4)).until(() -> mayRestart(c));
+            await().atMost(Duration.ofSeconds(4))
+                    .until(() -> cycle(cluster, DOCUMENT, c) && mayRestart(c));
         }
     }
 
@@ -67,6 +79,12 @@ class RestartTurnTest {
                                                             l.contains(
                                                                     "db-1 and db.1 share slot \"db_1\"")));
         }
+    }
+
+    /** Returns true, for use in a condition. */
+    private static boolean cycle(Cluster cluster, Map<String, Object> document, Node... nodes) {
+        List.of(nodes).forEach(node -> cluster.apply(node, document));
+        return true;
     }
 
     private static boolean mayRestart(Node standby) {

@@ -165,7 +165,8 @@ final class Requests {
     }
 
     /** Requests a restart that the standby itself needs, or withdraws it if it is unsafe. */
-    static Step admitOwnRestart(Situation s, Set<String> reasons) {
+    static Step admitOwnRestart(Situation situation, Set<String> reasons) {
+        Situation s = OwnRestart.observe(situation, !reasons.isEmpty());
         RequestMemory requests = s.memory().requests();
         if (requests.pending().filter(it -> it.id() == OWN_RESTART && !it.started()).isPresent()
                 && !OwnRestart.isSafe(s)) {

@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.state;
 
 import io.matriarch.engine.model.ScheduledRestart;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The requests to this member that are not complete.
@@ -9,16 +10,18 @@ import java.util.Optional;
  * @param pending a restart or a reinitialization; there is at most one
  * @param scheduled a restart whose time has not come
  * @param pause the pause of the poolers before a planned stop
+ * @param lastStandbySince since when a restart that the daemon needs waits for another standby
  */
 public record RequestMemory(
         Optional<Pending> pending,
         Optional<ScheduledRestart> scheduled,
         boolean shutdown,
-        Optional<PoolerPause> pause) {
+        Optional<PoolerPause> pause,
+        OptionalLong lastStandbySince) {
 
     /** The state of a daemon that has just started. */
     public static final RequestMemory START =
-            new RequestMemory(Optional.empty(), Optional.empty(), false, Optional.empty());
+            new RequestMemory(Optional.empty(), Optional.empty(), false, Optional.empty(), OptionalLong.empty());
 
     /**
      * An accepted request.
@@ -57,22 +60,26 @@ public record RequestMemory(
 
     public RequestMemory withPending(long id, Order order, boolean started) {
         return new RequestMemory(
-                Optional.of(new Pending(id, order, started)), scheduled, shutdown, pause);
+                Optional.of(new Pending(id, order, started)), scheduled, shutdown, pause, lastStandbySince);
     }
 
     public RequestMemory withoutPending() {
-        return new RequestMemory(Optional.empty(), scheduled, shutdown, pause);
+        return new RequestMemory(Optional.empty(), scheduled, shutdown, pause, lastStandbySince);
     }
 
     public RequestMemory withScheduled(Optional<ScheduledRestart> value) {
-        return new RequestMemory(pending, value, shutdown, pause);
+        return new RequestMemory(pending, value, shutdown, pause, lastStandbySince);
     }
 
     public RequestMemory withShutdown() {
-        return new RequestMemory(pending, scheduled, true, pause);
+        return new RequestMemory(pending, scheduled, true, pause, lastStandbySince);
     }
 
     public RequestMemory withPause(Optional<PoolerPause> value) {
-        return new RequestMemory(pending, scheduled, shutdown, value);
+        return new RequestMemory(pending, scheduled, shutdown, value, lastStandbySince);
+    }
+
+    public RequestMemory withLastStandbySince(OptionalLong value) {
+        return new RequestMemory(pending, scheduled, shutdown, pause, value);
     }
 }
