@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * @param required the slots that a successor needs
  * @param failover those of them that PostgreSQL synchronizes
  * @param lost slots that did not survive a promotion, and do not exist again yet
- * @param consumers the required slots that have no entry in {@code slots}
+ * @param consumers the required slots that have no entry in {@code slots}, or differ from it
  * @param invalidated slots that would be required if they were usable
  */
 public record LogicalSlots(

@@ -167,11 +167,14 @@ public record SlotSettings(
         return TABLE_COPY.matcher(name).matches();
     }
 
-    /** Whether a logical slot of the primary survives like a permanent one, without an entry. */
+    /**
+     * Whether a logical slot of the primary survives like a permanent one, although no entry
+     * describes it. That includes a slot whose entry has been changed.
+     */
     public boolean isOfConsumer(String name, Decoding decoding) {
-        return !permanent.containsKey(name)
-                && !isOfTableCopy(name)
-                && !ignores(name, Optional.of(decoding));
+        return permanent.containsKey(name)
+                ? !permanent.get(name).decoding().equals(Optional.of(decoding))
+                : !isOfTableCopy(name) && !ignores(name, Optional.of(decoding));
     }
 
     /**

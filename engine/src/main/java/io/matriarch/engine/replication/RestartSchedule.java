@@ -53,6 +53,7 @@ public record RestartSchedule(
         Optional<Duration> longestShortLife =
                 seenBefore().entrySet().stream()
                         .filter(slot -> !seen.orElseThrow().containsKey(slot.getKey()))
+                        .filter(slot -> !permanent(facts).contains(slot.getKey()))
                         .map(slot -> Duration.ofNanos(now - slot.getValue()))
                         .filter(life -> life.compareTo(LASTING) < 0)
                         .max(Duration::compareTo);
@@ -87,8 +88,12 @@ public record RestartSchedule(
     Set<String> young(SlotFacts facts) {
         Set<String> young = new TreeSet<>(seenBefore().keySet());
         young.removeIf(name -> facts.now() - seenBefore().get(name) >= minimumAge.toNanos());
-        young.removeAll(SlotSettings.of(facts.settings().document()).permanent().keySet());
+        young.removeAll(permanent(facts));
         return young;
+    }
+
+    private static Set<String> permanent(SlotFacts facts) {
+        return SlotSettings.of(facts.settings().document()).permanent().keySet();
     }
 
     /** The slots of consumers that the next schedule no longer has. */

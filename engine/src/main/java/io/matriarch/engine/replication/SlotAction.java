@@ -22,10 +22,7 @@ public sealed interface SlotAction {
     /** A logical slot on a standby advances no further than the replayed WAL. */
     record Advance(String name, Lsn position) implements SlotAction {}
 
-    /**
-     * Finds out whether a slot with this definition can take the place of the existing one. A
-     * primary creates a temporary slot. A standby checks that the leader has replaced its slot.
-     */
+    /** A standby checks whether the leader has replaced its slot with one of this definition. */
     record CheckReplacement(String name, Decoding decoding) implements SlotAction {}
 
     /**
@@ -42,8 +39,8 @@ public sealed interface SlotAction {
         WAL_REMOVED,
         /** A physical slot is invalid, and is created again. Its consumer gets an error. */
         RECREATED,
-        /** The slot gets another definition, so its consumer misses changes. */
-        REPLACED,
+        /** The slot differs from its definition. A new one would lack the unread changes. */
+        DIFFERS,
         /** This primary has begun without the slot, so its consumer misses changes. */
         NOT_INHERITED,
         /** The slot is older than an abandoned timeline, which its consumer may have read. */

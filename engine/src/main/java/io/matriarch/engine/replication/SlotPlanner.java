@@ -26,13 +26,14 @@ import java.util.TreeSet;
  * <ul>
  *   <li>it has a {@link SlotClaim} and is not needed, or blocks PostgreSQL's slot synchronization
  *       ({@link SlotOwnership});
- *   <li>it differs from its definition, and can be replaced ({@link #replace});
+ *   <li>it is a standby's copy of a slot that the leader has replaced ({@link #followLeader});
  *   <li>it is a standby's copy that has lost its WAL ({@link #adjustLogical});
  *   <li>it is physical, and has lost its WAL, retains none, or holds back VACUUM ({@link
  *       #adjustPhysical}).
  * </ul>
  *
- * <p>The slot for the WAL archive follows the {@link ArchivePlanner}, also without the DCS.
+ * <p>A primary keeps a slot that differs from its definition, because its consumer may have unread
+ * changes. The slot for the WAL archive follows the {@link ArchivePlanner}, also without the DCS.
  */
 public final class SlotPlanner {
     private final SlotFacts facts;
@@ -65,19 +66,15 @@ public final class SlotPlanner {
     }
 
     private SlotPlan plan() {
+        Set<String> obsolete = new TreeSet<>(facts.slots().keySet());
+        obsolete.removeIf(name -> !ownership.isObsolete(name, facts.slots().get(name)));
+        obsolete.forEach(this::drop);
         Map<String, Wanted> remaining = new TreeMap<>(wanted);
-        facts.slots()
-                .forEach(
-                        (name, slot) -> {
-                            if (ownership.isObsolete(name, slot)) {
-                                drop(name);
-                                remaining.remove(name);
-                            }
-                        });
+        remaining.keySet().removeAll(obsolete);
         remaining.forEach(this::adjust);
         if (primary) {
             reportMissingSlots();
-            enableFailover();
+            enableFailover(obsolete);
         }
 
         RestartSchedule schedule = memory.schedule().next(facts, missing.keySet());
@@ -113,7 +110,7 @@ public final class SlotPlanner {
     }
 
     /** Patroni copies no failover slot, so the option would cost its members their copies. */
-    private void enableFailover() {
+    private void enableFailover(Set<String> obsolete) {
         if (!facts.holdsConsumersBack()
                 || facts.settings().pause()
                 || view.members().values().stream().anyMatch(Member::runsPatroni)) {
@@ -126,7 +123,7 @@ public final class SlotPlanner {
                     && !slot.failover()
                     && !slot.lost()
                     && !slot.confirmed().isZero()
-                    && actions.stream().noneMatch(action -> action.name().equals(name))) {
+                    && !obsolete.contains(name)) {
                 actions.add(new SlotAction.EnableFailover(name));
             }
         }
@@ -149,8 +146,11 @@ public final class SlotPlanner {
         if (primary && isFirstPlanOnTimeline() && predatesAbandonedTimeline(slot)) {
             actions.add(new SlotAction.Report(name, Notice.ABANDONED_TIMELINE, slot.confirmed()));
         }
-        if (!slot.decoding().equals(goal.decoding())) {
-            replace(name, goal, slot);
+        boolean differs = !slot.decoding().equals(goal.decoding());
+        if (differs && primary) {
+            actions.add(new SlotAction.Report(name, Notice.DIFFERS, slot.confirmed()));
+        } else if (differs) {
+            followLeader(name, goal, slot);
         } else if (slot.decoding().isPresent()) {
             adjustLogical(name, goal, slot);
         } else {
@@ -172,31 +172,23 @@ public final class SlotPlanner {
         }
     }
 
-    /**
-     * The definition also differs while the slot's database is renamed, or after a typing mistake.
-     * So the slot is dropped only if its replacement can be created. The next plan does that.
-     */
-    private void replace(String name, Wanted goal, ReplicationSlot slot) {
-        if (slot.synced() && !primary) {
+    /** A copy that differs from its definition is dropped once the leader has the new slot. */
+    private void followLeader(String name, Wanted goal, ReplicationSlot slot) {
+        if (slot.synced()) {
             return; // PostgreSQL replaces it.
         }
 
         Optional<SlotAction.CheckReplacement> check =
                 goal.decoding().map(decoding -> new SlotAction.CheckReplacement(name, decoding));
-        // A physical slot can always be created, but a standby waits for the leader to do that.
-        boolean ready =
-                check.map(facts.replaceable()::contains)
-                        .orElse(primary || !published.required().contains(name));
-        if (ready) {
-            if (primary && slot.decoding().isPresent() && !slot.active()) {
-                actions.add(new SlotAction.Report(name, Notice.REPLACED, slot.confirmed()));
-            }
+        if (check.map(facts.replaceable()::contains).orElse(!published.required().contains(name))) {
             drop(name);
+            return;
+        }
+        check.ifPresent(actions::add);
+        if (slot.decoding().isPresent()) {
+            adjustLogical(name, goal, slot);
         } else {
-            check.ifPresent(actions::add);
-            if (!primary && slot.decoding().isPresent()) {
-                adjustLogical(name, goal, slot);
-            }
+            adjustPhysical(name, goal, slot);
         }
     }
 

@@ -47,8 +47,8 @@ public final class WantedSlots {
         wanted.ofMembers(nofailover);
         if (!nofailover) {
             wanted.ofAbsentMembers();
+            wanted.ofConsumers(); // The leader's actual slot goes before a changed entry.
             wanted.permanent();
-            wanted.ofConsumers();
         }
         return wanted.slots;
     }

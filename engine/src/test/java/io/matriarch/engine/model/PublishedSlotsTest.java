@@ -41,6 +41,12 @@ class PublishedSlotsTest {
         assertThat(published.required()).isEqualTo(CDC);
         assertThat(published.consumers()).isEmpty();
         assertThat(published.next(1, SlotStatus.NONE, settings)).isEqualTo(LogicalSlots.NONE);
+
+        Map<String, Decoding> earlier = Map.of("cdc", new Decoding("shop", "wal2json"));
+        SlotStatus kept = new SlotStatus(CDC, Set.of(), List.of(), earlier, false);
+        assertThat(published.next(1, kept, settings).consumers())
+                .as("a slot that differs from its entry")
+                .isEqualTo(earlier);
     }
 
     @Test

@@ -48,14 +48,32 @@ class SlotPlannerTest {
     private long now;
 
     @Test
-    void aSlotIsReplacedOnlyAfterItsCheckAndWithAWarning() {
-        have("renamed", false);
-        assertThat(onPrimary(1)).containsExactly(CHECK);
+    void aPrimaryKeepsASlotWhoseEntryHasChanged() {
+        have("shop", false);
         replaceable = Set.of(CHECK);
-        assertThat(onPrimary(1))
-                .containsExactly(report(Notice.REPLACED, CONFIRMED), new SlotAction.Drop("orders"));
-        have("renamed", true);
-        assertThat(onPrimary(1)).containsExactly(report(Notice.ACTIVE, CONFIRMED));
+        for (Map<String, String> entry :
+                List.of(
+                        Map.of("database", "other", "plugin", "pgoutput"),
+                        Map.of("database", "shop", "plugin", "wal2json"),
+                        Map.of("type", "physical"))) {
+            document.put("slots", Map.of("orders", entry));
+            assertThat(onPrimary(1)).containsExactly(report(Notice.DIFFERS, CONFIRMED));
+        }
+    }
+
+    @Test
+    void aStandbyCopiesTheLeadersSlotAndNotItsChangedEntry() {
+        publishConsumersSlot(2);
+        document.put("slots", Map.of("orders", Map.of("type", "physical")));
+        assertThat(onStandby().copies().missing()).isEqualTo(Map.of("orders", SHOP));
+    }
+
+    @Test
+    void aCopyIsDroppedWhenTheLeaderHasReplacedTheSlot() {
+        have("earlier", false);
+        assertThat(onStandby().actions()).containsExactly(CHECK);
+        replaceable = Set.of(CHECK);
+        assertThat(onStandby().actions()).containsExactly(new SlotAction.Drop("orders"));
     }
 
     @Test

@@ -93,7 +93,7 @@ final class ModelSlotMaintenance {
                                                 && node.fleet()
                                                         .network()
                                                         .talks(node.name(), it.name()));
-        plan.actions().forEach(action -> carryOut(action, role, leader));
+        plan.actions().forEach(action -> carryOut(action, leader));
 
         if (role == Role.PRIMARY) {
             createLostSlots(settings, view);
@@ -167,7 +167,7 @@ final class ModelSlotMaintenance {
                                         .equals(Optional.of(decoding)));
     }
 
-    private void carryOut(SlotAction action, Role role, Optional<Server> leader) {
+    private void carryOut(SlotAction action, Optional<Server> leader) {
         String name = action.name();
         Lsn end = new Lsn(server.replayed());
         if (action instanceof SlotAction.Drop) {
@@ -182,20 +182,28 @@ final class ModelSlotMaintenance {
             Lsn target = server.tempo().advancesSlotsTooFar ? end : it.position().min(end);
             server.slotFiles().compute(name, (key, slot) -> slot.at(slot.position().max(target)));
         } else if (action instanceof SlotAction.CheckReplacement it) {
-            if (server.tempo().dropsChangedSlots) {
-                carryOut(new SlotAction.Drop(name), role, leader);
-            } else if (role == Role.PRIMARY
-                    ? permanent.canCreate()
-                    : find(leader, name, it.decoding()).isPresent()) {
+            if (find(leader, name, it.decoding()).isPresent()) {
                 replaceable.add(it);
             }
         } else if (action instanceof SlotAction.Report it) {
             world.trace(node.name(), "reports slot " + name + ": " + it.notice());
-            if (it.notice() == SlotAction.Notice.REPLACED
-                    || it.notice() == SlotAction.Notice.NOT_INHERITED
+            if (it.notice() == SlotAction.Notice.DIFFERS) {
+                dropChangedSlot(name);
+            } else if (it.notice() == SlotAction.Notice.NOT_INHERITED
                     || it.notice() == SlotAction.Notice.ABANDONED_TIMELINE) {
                 permanent.resynchronize(name, node);
             }
+        }
+    }
+
+    /** The operator follows the remedy of {@code slot_missing}, unless the database is renamed. */
+    private void dropChangedSlot(String name) {
+        if (server.tempo().dropsChangedSlots) {
+            server.slotFiles().remove(name);
+        } else if (permanent.canCreate()) {
+            world.trace(node.name(), "the operator drops the changed slot " + name);
+            server.slotFiles().remove(name);
+            permanent.resynchronize(name, node);
         }
     }
 

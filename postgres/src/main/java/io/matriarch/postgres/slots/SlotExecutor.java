@@ -3,7 +3,6 @@ package io.matriarch.postgres.slots;
 import io.matriarch.engine.model.ArchiveProgress;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.replication.ReplicationSlot;
@@ -40,8 +39,6 @@ public final class SlotExecutor {
     private static final String CREATE_FAILOVER =
             "SELECT pg_catalog.pg_create_logical_replication_slot(%s, %s, failover => true)"
                     + UNLESS_PRESENT;
-    private static final String CREATE_TEMPORARY =
-            "SELECT pg_catalog.pg_create_logical_replication_slot(('matriarch_trial_' || pg_catalog.pg_backend_pid())::name, %s, true)";
     private static final String ADVANCE = "SELECT pg_catalog.pg_replication_slot_advance(%s, %s)";
     private static final String ADVANCE_COPY =
             """
@@ -124,7 +121,8 @@ public final class SlotExecutor {
                                 action ->
                                         action instanceof SlotAction.CreatePhysical
                                                 || action instanceof SlotAction.CreateLogical
-                                                || action instanceof SlotAction.CheckReplacement)
+                                                || action instanceof SlotAction.CheckReplacement
+                                                || SlotJobs.isMismatch(action))
                         .map(SlotJobs::subject)
                         .toList();
         before.stream().filter(subject -> !missing.contains(subject)).forEach(troubles::over);
@@ -169,20 +167,12 @@ public final class SlotExecutor {
                 query(sql, ADVANCE, name, it.position());
             }
         } else if (action instanceof SlotAction.CheckReplacement it) {
-            if (facts.role() == Role.PRIMARY) {
-                jobs.start(it, it.decoding().database(), job -> tryCreation(job, it));
-            } else {
-                facts.view()
-                        .leaderMember()
-                        .ifPresent(
-                                leader ->
-                                        jobs.start(
-                                                it,
-                                                installation.get().config().database(),
-                                                job -> compare(job, it, leader)));
-            }
+            String database = installation.get().config().database();
+            facts.view()
+                    .leaderMember()
+                    .ifPresent(leader -> jobs.start(it, database, job -> compare(job, it, leader)));
         } else if (action instanceof SlotAction.Report it) {
-            report(it);
+            report(it, facts);
         }
     }
 
@@ -235,15 +225,6 @@ public final class SlotExecutor {
         }
     }
 
-    /** The slot's own database may have got its name back since the plan was made. */
-    private void tryCreation(Connection sql, SlotAction.CheckReplacement check)
-            throws SQLException {
-        query(sql, CREATE_TEMPORARY, check.decoding().plugin());
-        if (matching(sql, check).isEmpty()) {
-            replaceable.add(check);
-        }
-    }
-
     private void compare(Connection sql, SlotAction.CheckReplacement check, Member leader)
             throws SQLException {
         try (Connection remote = new LeaderSlots(installation.get().config(), leader).connect()) {
@@ -265,7 +246,7 @@ public final class SlotExecutor {
                 check.decoding().plugin());
     }
 
-    private void report(SlotAction.Report report) {
+    private void report(SlotAction.Report report, SlotFacts facts) {
         String name = report.name();
         switch (report.notice()) {
             case ACTIVE -> troubles.tell(active(name), "slot is active");
@@ -277,11 +258,11 @@ public final class SlotExecutor {
                     LOG.warn(
                             "replication slot '{}' was invalidated, and is created again; its consumer lacks the WAL that was removed",
                             name);
-            case REPLACED ->
-                    LOG.warn(
-                            "logical replication slot '{}' is replaced, because it differs from its configuration; its consumer misses the changes after {} and must be resynchronized",
-                            name,
-                            report.position());
+            case DIFFERS ->
+                    troubles.tell(
+                            SlotJobs.subject(report),
+                            "it is %s, and is kept for its consumer; correct its entry in \"slots\", or let the consumer read everything and run pg_drop_replication_slot() on the primary, which then creates the slot as configured"
+                                    .formatted(describe(facts.slots().get(name))));
             case ABANDONED_TIMELINE ->
                     LOG.warn(
                             "logical replication slot '{}' is at {}, from before a failover whose timeline was abandoned; if its consumer has connected to the primary of that timeline, it must be resynchronized",
@@ -300,6 +281,15 @@ public final class SlotExecutor {
                 }
             }
         }
+    }
+
+    private static String describe(ReplicationSlot slot) {
+        return slot.decoding()
+                .map(
+                        it ->
+                                "a logical slot with database \"%s\" and plugin \"%s\""
+                                        .formatted(it.database(), it.plugin()))
+                .orElse("a physical slot");
     }
 
     private static SlotTroubles.Subject active(String name) {

@@ -104,9 +104,18 @@ final class SlotJobs {
                 : SlotTroubles.advice(e);
     }
 
+    static boolean isMismatch(SlotAction action) {
+        return action instanceof SlotAction.Report it && it.notice() == SlotAction.Notice.DIFFERS;
+    }
+
     /** The check of a replacement can run, and fail, beside another job. */
     static SlotTroubles.Subject subject(SlotAction action) {
         String slot = action.name();
+        if (isMismatch(action)) {
+            return new SlotTroubles.Subject(
+                    "replication slot '" + slot + "' differs from its configuration",
+                    "replication slot '" + slot + "' no longer differs from its configuration");
+        }
         if (action instanceof SlotAction.CheckReplacement) {
             return new SlotTroubles.Subject(
                     "could not replace replication slot '" + slot + "'",

@@ -82,10 +82,7 @@ class PermanentSlotsTest {
         inShop("SELECT pg_logical_emit_message(true, 'unread', '')");
 
         primary.sql("ALTER DATABASE shop RENAME TO other");
-        until(
-                () ->
-                        faults().contains("database \"shop\" does not exist")
-                                || primary.sql(SLOTS).equals("0"));
+        until(() -> faults().contains("with database \"other\"") || primary.sql(SLOTS).equals("0"));
         primary.sql("ALTER DATABASE other RENAME TO shop");
         until(() -> faults().isEmpty() && primary.sql(SLOTS).equals("1"));
 
@@ -96,19 +93,26 @@ class PermanentSlotsTest {
     }
 
     @Test
-    void aSlotIsReplacedOnlyWithAPluginThatExists() throws Exception {
+    void aChangedSlotKeepsItsUnreadChangesUntilTheOperatorDropsIt() throws Exception {
         define(1, "test_decoding");
         until(() -> standby.sql(SLOTS).equals("1"));
-
-        define(1, "mistyped");
-        until(() -> faults().contains("mistyped") || primary.sql(SLOTS).equals("0"));
-        assertThat(List.of(primary.sql(PLUGIN), standby.sql(PLUGIN))).containsOnly("test_decoding");
+        inShop("SELECT pg_logical_emit_message(true, 'unread', '')");
 
         define(1, "pgoutput");
         until(
                 () ->
+                        faults().contains("differs from its configuration")
+                                || !primary.sql(PLUGIN).equals("test_decoding"));
+        assertThat(List.of(primary.sql(PLUGIN), standby.sql(PLUGIN))).containsOnly("test_decoding");
+        assertThat(inShop("SELECT data FROM pg_logical_slot_get_changes('s0', NULL, NULL)"))
+                .anyMatch(change -> change.contains("unread"));
+
+        primary.sql("SELECT pg_drop_replication_slot('s0')");
+        until(
+                () ->
                         primary.sql(PLUGIN).equals("pgoutput")
                                 && standby.sql(PLUGIN).equals("pgoutput"));
+        assertThat(faults()).isEmpty();
     }
 
     @Test

@@ -244,7 +244,7 @@ final class FaultChecks {
                         ProblemCode.SLOT_MISSING,
                         "%s cannot create a replication slot as it is configured".formatted(name))
                 .withRemedy(
-                        "fix the cause, or correct the slot with \"matriarchctl edit-config\"; an existing slot of that name is kept until then");
+                        "fix the cause, or correct the slot with \"matriarchctl edit-config\"; an existing slot of that name is kept until you drop it");
     }
 
     private Finding serverFile() {

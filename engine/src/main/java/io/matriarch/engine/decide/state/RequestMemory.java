@@ -21,7 +21,12 @@ public record RequestMemory(
 
     /** The state of a daemon that has just started. */
     public static final RequestMemory START =
-            new RequestMemory(Optional.empty(), Optional.empty(), false, Optional.empty(), OptionalLong.empty());
+            new RequestMemory(
+                    Optional.empty(),
+                    Optional.empty(),
+                    false,
+                    Optional.empty(),
+                    OptionalLong.empty());
 
     /**
      * An accepted request.
@@ -60,7 +65,11 @@ public record RequestMemory(
 
     public RequestMemory withPending(long id, Order order, boolean started) {
         return new RequestMemory(
-                Optional.of(new Pending(id, order, started)), scheduled, shutdown, pause, lastStandbySince);
+                Optional.of(new Pending(id, order, started)),
+                scheduled,
+                shutdown,
+                pause,
+                lastStandbySince);
     }
 
     public RequestMemory withoutPending() {

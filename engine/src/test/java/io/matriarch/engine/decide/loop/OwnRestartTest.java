@@ -59,7 +59,8 @@ class OwnRestartTest {
 
     @Test
     void aStandbyThatStopsBeingSynchronousCannotTakeOver() {
-        Situations leaving = follower().publishing("c", Map.of("nosync", true)).streaming("c", 1000);
+        Situations leaving =
+                follower().publishing("c", Map.of("nosync", true)).streaming("c", 1000);
         assertThat(mayBegin(leaving)).isTrue();
         assertThat(mayBegin(leaving.configured("synchronous_mode", true))).isFalse();
     }
