@@ -9,8 +9,10 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.lifecycle.HungServerFenceTest.Fencer;
+import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.sql.Sql;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -104,10 +106,30 @@ class KillOrderTest {
             node.mustRun(new PostgresAction.Stop(StopMode.KILL, false, Optional.empty(), "killed"));
             return;
         }
+        arm(node, Duration.ofMinutes(5));
+        eventually().until(() -> node.postgres.guardianProtects().orElse(false));
+        for (ServerProcess guardian : GuardianProcess.others(node.data(), Optional.empty())) {
+            lowerPriority(guardian.pid());
+        }
+
         // The guardian kills only a server that does not shut down.
         ProcessFreezer.freeze(node.postmaster().pid());
-        long end = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+        arm(node, Duration.ofSeconds(3));
+    }
+
+    private static void arm(Node node, Duration lease) {
+        long end = System.nanoTime() + lease.toNanos();
         node.ports().fencing().arm(end - Duration.ofSeconds(1).toNanos(), end);
         node.ports().fencing().disarm(); // Cancels only the daemon's own timer.
+    }
+
+    /** With its raised priority, the guardian usually outruns the worker in any order. */
+    private static void lowerPriority(long pid) throws Exception {
+        assertThat(new ProcessBuilder("renice", "19", "-p", Long.toString(pid)).start().waitFor())
+                .isZero();
+        Path group = ProcFs.of(pid, "autogroup");
+        if (Files.exists(group)) {
+            Files.writeString(group, "19");
+        }
     }
 }
