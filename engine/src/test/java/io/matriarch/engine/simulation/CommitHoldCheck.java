@@ -57,7 +57,9 @@ final class CommitHoldCheck implements Observer, World.Watcher {
             if (node.server().phase() != Server.Phase.PRIMARY) {
                 writing.remove(node);
                 openedAt.remove(node);
-            } else if (writing.add(node) && (promoted.remove(node) || !acknowledgesAlone(node))) {
+            } else if (writing.add(node)
+                    && (promoted.remove(node) || !acknowledgesAlone(node))
+                    && isSynchronous(node)) {
                 openedAt.put(node, world.nanos());
             }
         }
@@ -101,6 +103,7 @@ final class CommitHoldCheck implements Observer, World.Watcher {
                 && world.nanos() - server.enteredAt() > SETTLED
                 && !server.isStalled()
                 && world.nanos() - restApiBlockedAt.getOrDefault(standby, NEVER) > SETTLED
+                && primary.server().timeline().descendsFrom(server.timeline())
                 && WalEnd.of(primary.server()).contains(WalEnd.of(server))
                 && !standby.isHelpless(SETTLED, SETTLED)
                 && !standby.isLeaving()
