@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.loop;
 
 import static io.matriarch.engine.decide.rules.Move.say;
+import static io.matriarch.engine.decide.rules.Rule.maybe;
 import static io.matriarch.engine.decide.rules.Rule.rule;
 
 import io.matriarch.engine.decide.lease.LeaseState;
@@ -8,6 +9,7 @@ import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.rules.Rule;
 import io.matriarch.engine.decide.rules.StandbyCluster;
+import io.matriarch.engine.decide.rules.SynchronousRules;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
 import java.util.List;
@@ -29,6 +31,8 @@ final class Busy {
             s -> isUrgentRequest(s) && canCancel(s),
             s -> say(s, "cancelling the running action: " + title(s)).then(new Effect.CancelAction())),
         StandbyCluster.FENCE_PROMOTION,
+        maybe(206, "A standby has returned during the promotion: let the first commits wait for it",
+            s -> s.promoting() && s.leading(), SynchronousRules::duringPromotion),
         AWAIT_AS_LEADER,
         rule(209, "An action is running: wait",
             s -> say(s, title(s) + " in progress")));

@@ -333,6 +333,20 @@ public final class SynchronousRules {
                                 .lookAgainAfter(CHECKPOINTER_POLL));
     }
 
+    /** A promotion can take minutes. A standby that returns meanwhile gets the first commits too. */
+    public static Optional<Move> duringPromotion(Situation s) {
+        boolean waitsForNoStandby =
+                s.local()
+                        .status()
+                        .filter(status -> status.synchronous().names().equals(StandbyNames.OFF))
+                        .isPresent();
+        if (!isOn(s) || !waitsForNoStandby) {
+            return Optional.empty();
+        }
+        StandbyNames first = firstNames(s, s.cluster().sync());
+        return first.equals(StandbyNames.OFF) ? Optional.empty() : await(s, first, "");
+    }
+
     /** Empty if the DCS and the term disagree: then neither may be restored on its own. */
     private static Optional<SyncState> setInEffect(Situation s) {
         List<SyncState> sets = s.recorded().syncSets();

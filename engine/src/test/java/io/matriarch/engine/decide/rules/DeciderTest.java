@@ -643,6 +643,15 @@ class DeciderTest {
                                 .peer("b", false, 1999, Map.of())
                                 .peer("c", false, 1999, Map.of()),
                         Void.class),
+                row(
+                        206,
+                        "a standby is back before the promotion ends",
+                        leading()
+                                .standby(1000)
+                                .configured("synchronous_mode", true)
+                                .peer("b", false, 1000, Map.of())
+                                .doing(PROMOTE, Optional.empty()),
+                        Effect.AwaitStandbys.class),
                 row(207, "the lease is kept", leading().doing(STOP, Optional.empty()), Void.class),
                 row(
                         209,

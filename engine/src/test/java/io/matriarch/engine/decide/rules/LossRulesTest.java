@@ -169,10 +169,10 @@ class LossRulesTest {
                         takingOver(Optional.of(new SyncState(Optional.of("c"), List.of("b"), 0))),
                         Effect.Fence.class),
                 row(
-                        207,
+                        206,
                         "nobody else has what this member may have acknowledged",
                         takingOver(Optional.empty()).silentPeer("c"),
-                        Void.class),
+                        Effect.AwaitStandbys.class),
                 row(
                         207,
                         "nobody else can lead",
