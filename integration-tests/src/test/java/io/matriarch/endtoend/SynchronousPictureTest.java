@@ -118,7 +118,9 @@ class SynchronousPictureTest {
         // Commits wait from here on, so whom they waited for last has all and may lead: only ours
         // says so.
         look("strict, and nobody is left", Picture::withoutKey);
-        assertThat(key(LABS.get(0)).path("sync_standby").isNull()).isTrue();
+        await("Patroni has emptied the list")
+                .atMost(Course.PATIENCE)
+                .until(() -> key(LABS.get(0)).path("sync_standby").isNull());
         assertThat(key(LABS.get(1)).path("sync_standby").asText()).isEqualTo("node2");
     }
 
