@@ -461,11 +461,13 @@ public record Situation(
         return instant.isPresent() && now - instant.getAsLong() < time.toNanos();
     }
 
-    /** Its lease has ended, or its record while it could have written that. */
+    /** Its lease has ended without a release, or its record while it could have written that. */
     public boolean seemsGone(String name) {
         boolean listed = view.filter(seen -> seen.members().containsKey(name)).isPresent();
-        return oldView.filter(seen -> seen.isLeader(name)).isPresent()
-                || !listed && !memory.election().vacancy().isDcsJustBack(this);
+        boolean led = oldView.filter(seen -> seen.isLeader(name)).isPresent();
+        return listed
+                ? led && !hasReleased(name)
+                : led || !memory.election().vacancy().isDcsJustBack(this);
     }
 
     public Optional<Member> leaderMember() {
