@@ -268,12 +268,18 @@ public final class Election {
                             : term.members().keySet());
         }
         ballot.all().stream()
-                .filter(Contender::responds)
+                .filter(this::hasReported)
                 .map(Contender::name)
                 .forEach(missing::remove);
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Obstacle.MissingMembers(List.copyOf(missing)));
+    }
+
+    /** A server that ran without its daemon can have commits of which its term says nothing. */
+    private boolean hasReported(Contender member) {
+        return member.responds()
+                && (member.wal().isPresent() || ballot.recorded().isReplacement(member));
     }
 
     /**

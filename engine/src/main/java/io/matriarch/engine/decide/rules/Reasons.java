@@ -248,13 +248,13 @@ public final class Reasons {
 
     Reason emptyDcs(List<String> missing) {
         String sentence =
-                "the DCS has lost the cluster's keys, and only a response from %s can rule out a later leader"
+                "the DCS has lost the cluster's keys, and only the WAL position of %s can rule out a later leader"
                         .formatted(list(missing));
         return new Reason(
                 Kind.SYNCHRONOUS,
                 sentence,
                 sentence,
-                "start the daemon of %s, unless you have restored %s from a backup, because a member with later commits would undo the restore. After a restore, or to accept a possible data loss, run: %s"
+                "start the daemon and PostgreSQL of %s, unless you have restored %s from a backup, because a member with later commits would undo the restore. After a restore, or to accept a possible data loss, run: %s"
                         .formatted(list(missing), member, failover()));
     }
 

@@ -381,6 +381,7 @@ class ElectionTest {
     }
 
     static Stream<Arguments> emptyDcs() {
+        Contender emptied = withOtherData(stopped("c"));
         SyncState onlyA = sync("c", 0, "a");
         return Stream.of(
                 arguments(
@@ -389,15 +390,19 @@ class ElectionTest {
                         missing("c")),
                 arguments(
                         "a member key is no response",
-                        of(A, unreachable("b", 900), stopped("c")).termSet(onlyA).emptyDcs(),
+                        of(A, unreachable("b", 900), emptied).termSet(onlyA).emptyDcs(),
                         missing("b")),
                 arguments(
-                        "all daemons respond",
-                        of(A, stopped("b"), stopped("c")).termSet(onlyA).emptyDcs(),
+                        "a stopped server may have later commits",
+                        of(A, stopped("b"), emptied).termSet(onlyA).emptyDcs(),
+                        missing("b")),
+                arguments(
+                        "each member has reported its position, or has lost its data",
+                        of(A, BEHIND, emptied).termSet(onlyA).emptyDcs(),
                         LEAD),
                 arguments(
                         "the set had no standby",
-                        of(A, stopped("c")).termSet(sync("a", 0)).emptyDcs(),
+                        of(A, emptied).termSet(sync("a", 0)).emptyDcs(),
                         LEAD),
                 arguments(
                         "a manual failover",
