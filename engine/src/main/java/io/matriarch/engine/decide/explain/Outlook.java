@@ -159,7 +159,9 @@ final class Outlook {
     /** What the leader does without the store, by the terms of its lease. */
     String withoutStore() {
         if (cluster.leader().isEmpty() || hasNoPrimary()) {
-            return "No member can acquire the leader lease during a DCS outage";
+            return here.view().isEmpty()
+                    ? "The DCS is unreachable: no member can acquire the leader lease"
+                    : "If the DCS became unreachable now, no member could acquire the leader lease";
         }
         String leader = cluster.leader().get();
         if (here.followsOtherSite()) {
