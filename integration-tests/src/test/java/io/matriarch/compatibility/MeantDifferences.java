@@ -85,6 +85,7 @@ final class MeantDifferences {
                             "(PATCH|PUT) /config",
                             "\\+ (status 422|\\[0\\]\\.problem = .*)"
                                     + "|- (status 200|ttl|loop_wait|retry_timeout"
+                                    + "|synchronous_mode|check_timeline"
                                     + "|maximum_lag_on_failover|postgresql).*",
                             "returns 422 and the reason for an invalid setting, such as `ttl: abc`,"
                                     + " or a parameter that would keep PostgreSQL from starting"),
