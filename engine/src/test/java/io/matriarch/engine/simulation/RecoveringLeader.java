@@ -76,7 +76,7 @@ final class RecoveringLeader {
     /** A start that ended together with the daemon, as in a power loss, has not failed. */
     private static boolean hasFailedStart(Node node) {
         return node.server().tempo().failsToStart
-                || node.server().startCrashedAt().stream().anyMatch(node::isOlderThan);
+                || node.server().startFailedAt().stream().anyMatch(node::isOlderThan);
     }
 
     /** A leader that releases the lease only because of maintenance mode has not given up. */

@@ -104,7 +104,7 @@ final class Server {
     private boolean receivedWal;
     private boolean longRecovery;
     private boolean recoversPrimary;
-    private OptionalLong startCrashedAt = OptionalLong.empty();
+    private OptionalLong startFailedAt = OptionalLong.empty();
     private long singleUserUntil;
     private Optional<ArchiveRecovery> archiveRecovery = Optional.empty();
 
@@ -791,9 +791,9 @@ final class Server {
         return recoversPrimary && (phase == Phase.STARTING || world.nanos() < singleUserUntil);
     }
 
-    /** When it last crashed during a start, if no start has succeeded since. */
-    OptionalLong startCrashedAt() {
-        return startCrashedAt;
+    /** When a start last failed or crashed, if no start has succeeded since. */
+    OptionalLong startFailedAt() {
+        return startFailedAt;
     }
 
     /** Data that was set back gets other records at positions that it has had before. */
@@ -856,6 +856,7 @@ final class Server {
                         return;
                     }
                     if (fails) {
+                        startFailedAt = OptionalLong.of(world.nanos());
                         down("PostgreSQL failed to start");
                     } else {
                         started();
@@ -868,7 +869,7 @@ final class Server {
         fleet.settle();
         longRecovery = false;
         recoversPrimary = false;
-        startCrashedAt = OptionalLong.empty();
+        startFailedAt = OptionalLong.empty();
         boolean replayedHistory = history.recoveryNanos() > 0;
         history.replayed();
         if (standbySignal) {
@@ -1070,7 +1071,7 @@ final class Server {
     /** The postmaster and all its children die at once. */
     void crash() {
         if (phase == Phase.STARTING && !isRestartingBackends()) {
-            startCrashedAt = OptionalLong.of(world.nanos());
+            startFailedAt = OptionalLong.of(world.nanos());
         }
         if (phase != Phase.DOWN) {
             down("PostgreSQL crashed");
