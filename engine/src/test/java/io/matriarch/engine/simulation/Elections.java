@@ -265,6 +265,7 @@ final class Elections implements Observer {
                 && other.server().phase() == Server.Phase.STANDBY
                 && world.nanos() - other.server().enteredAt() > STEADY + SAMPLE
                 && !other.server().hang().wasOnWithin(STEADY + SAMPLE)
+                && !from.gotLateResponseWithin(other, STEADY)
                 && isReachable(from, other);
     }
 

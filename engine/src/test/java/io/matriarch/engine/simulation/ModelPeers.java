@@ -148,6 +148,9 @@ final class ModelPeers implements PeerPort {
     }
 
     private void asked(Node peer, Duration left, long back, Consumer<Optional<PeerStatus>> to) {
+        if (back > left.toNanos()) {
+            node.getsLateResponse(peer);
+        }
         boolean hears = peer.lane().filter(DaemonLane::isFrozen).isEmpty();
         if (!hears
                 || back > left.toNanos()

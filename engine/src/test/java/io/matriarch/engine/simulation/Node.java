@@ -34,6 +34,8 @@ final class Node {
     private final StoreLink storeLink = new StoreLink();
     private final Cluster cluster;
     private final Set<String> met = new HashSet<>();
+
+    private final Map<Node, Long> lateResponseAt = new HashMap<>();
     private final Map<String, Object> bootstrap;
     private MemberFile file;
     private MemberOptions options;
@@ -512,6 +514,16 @@ final class Node {
     /** This process has read the other's record, however long ago. */
     boolean hasMet(Node other) {
         return met.contains(other.name());
+    }
+
+    /** The other member's response will arrive after this one has stopped waiting for it. */
+    void getsLateResponse(Node other) {
+        lateResponseAt.put(other, world.nanos());
+    }
+
+    boolean gotLateResponseWithin(Node other, long nanos) {
+        Long at = lateResponseAt.get(other);
+        return at != null && world.nanos() - at < nanos;
     }
 
     /** This process began before that moment. */
