@@ -71,6 +71,9 @@ final class CommitHoldCheck implements Observer, World.Watcher {
         if (!acknowledgesAlone(primary) || primary.isPeer() || !isSynchronous(primary)) {
             return;
         }
+        if (primary.server().commits().awaitsStalledCheckpointer() && !isStrict(primary)) {
+            return;
+        }
         cluster.nodes().stream()
                 .filter(standby -> isHealthy(standby, primary))
                 .findFirst()
@@ -84,6 +87,10 @@ final class CommitHoldCheck implements Observer, World.Watcher {
 
     private static boolean acknowledgesAlone(Node primary) {
         return primary.server().commits().confirmedNow(1, List.of()) > 0;
+    }
+
+    private static boolean isStrict(Node primary) {
+        return Boolean.TRUE.equals(primary.server().remembered().get("synchronous_mode_strict"));
     }
 
     private boolean isSynchronous(Node primary) {

@@ -54,6 +54,11 @@ final class Commits {
         checkpointerStalled = stalled;
     }
 
+    /** The names are set, but commits do not wait, because the checkpointer is stalled. */
+    boolean awaitsStalledCheckpointer() {
+        return checkpointerStalled && names.count() > 0 && !waits();
+    }
+
     private boolean waits() {
         boolean busy = checkpointerStalled || world.nanos() < checkpointEndsAt;
         return names.count() > 0 && (waiting || !busy);
