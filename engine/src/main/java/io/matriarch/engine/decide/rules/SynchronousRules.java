@@ -333,7 +333,9 @@ public final class SynchronousRules {
                                 .lookAgainAfter(CHECKPOINTER_POLL));
     }
 
-    /** A promotion can take minutes. A standby that returns meanwhile gets the first commits too. */
+    /**
+     * A promotion can take minutes. A standby that returns meanwhile gets the first commits too.
+     */
     public static Optional<Move> duringPromotion(Situation s) {
         boolean waitsForNoStandby =
                 s.local()
