@@ -33,6 +33,22 @@ class PoolerTlsTest {
     }
 
     @Test
+    void itVerifiesPostgresqlWithTheConfiguredCa() throws IOException {
+        Path cluster = cluster();
+        String member = "-c " + cluster.resolve("a/matriarch.yml") + " generate ";
+        assertThat(run(member + "pgbouncer").out())
+                .contains("sslmode = verify-ca\nserver_tls_ca_file = /etc/matriarch/ca.crt\n");
+        run(member + "pgpool -o " + output());
+        assertThat(output()).content().contains("\nssl_ca_cert = '/etc/matriarch/ca.crt'\n");
+
+        String admin = "-c " + cluster.resolve("matriarchctl.yml") + " generate pgbouncer --no-tls";
+        assertThat(run(admin).out()).contains("ca_file = " + cluster.resolve("ca.crt") + "\n");
+        assertThat(run(admin + " --ca-file /other.crt").out()).contains("ca_file = /other.crt\n");
+        assertThat(run("generate pgbouncer --no-tls").out())
+                .contains("server_tls_sslmode = prefer");
+    }
+
+    @Test
     void pgpoolAcceptsTcpOnlyWithTls() throws IOException {
         String command = "generate pgpool --tls-cert /a.pem";
         CtlRun.Result alone = run(command);

@@ -183,9 +183,7 @@ final class GenerateCommand extends CtlCommand {
                             throw wrong(objection);
                         });
         tls.check(part, spec.commandLine());
-        if (checks.isGiven() && routing.hasCallback() && part != Part.CALLBACK) {
-            throw wrong("--ca-file applies to " + routing.word() + " only with --part callback");
-        }
+        checks.check(routing, part, spec.commandLine());
         String text =
                 switch (part) {
                     case CONFIG -> config(routing);
@@ -250,7 +248,8 @@ final class GenerateCommand extends CtlCommand {
                                     Optional.ofNullable(user),
                                     direct,
                                     Optional.ofNullable(adminUser),
-                                    certificate(routing))
+                                    certificate(routing),
+                                    serverCa())
                             .text();
             case PGPOOL -> pgpool();
             case KEEPALIVED -> keepalived();
@@ -260,6 +259,10 @@ final class GenerateCommand extends CtlCommand {
 
     private Optional<PoolerCertificate> certificate(Routing pooler) {
         return tls.certificate(pooler, clusterConfig());
+    }
+
+    private Optional<String> serverCa() {
+        return checks.serverCa(clusterConfig(), surroundings().sessions().file(options()));
     }
 
     /** Empty if the configuration is that of another cluster. */
@@ -302,7 +305,8 @@ final class GenerateCommand extends CtlCommand {
             throw wrong("--user applies to pgpool only with --part accounts");
         }
         PgpoolFile file =
-                new PgpoolFile(name(), ports(PGPOOL).writes(), certificate(Routing.PGPOOL));
+                new PgpoolFile(
+                        name(), ports(PGPOOL).writes(), certificate(Routing.PGPOOL), serverCa());
         file.writeRules(Optional.ofNullable(output), force)
                 .ifPresent(
                         rules ->

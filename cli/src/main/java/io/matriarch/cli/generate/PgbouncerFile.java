@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param direct led to the primary by {@link PrimaryFollower}, else by HAProxy
  * @param admin the user with which the daemons pause PgBouncer
  * @param certificate with which it offers TLS to clients
+ * @param serverCa with which it verifies PostgreSQL
  */
 public record PgbouncerFile(
         String cluster,
@@ -19,7 +20,8 @@ public record PgbouncerFile(
         Optional<String> user,
         boolean direct,
         Optional<String> admin,
-        Optional<PoolerCertificate> certificate) {
+        Optional<PoolerCertificate> certificate,
+        Optional<String> serverCa) {
     private static final String MARKER =
             """
             ; The daemons test this route before they resume clients, and record their pause on this entry.
@@ -71,8 +73,7 @@ public record PgbouncerFile(
             pool_mode = transaction
             ignore_startup_parameters = extra_float_digits
 
-            ; Use TLS if PostgreSQL offers it. Older versions of PgBouncer do not by default.
-            server_tls_sslmode = prefer
+            %s
             ; With the default, clients wait up to 15 s after each change of primary.
             server_login_retry = 1
             ; Close connections to an unreachable host after about 10 s.
@@ -81,6 +82,19 @@ public record PgbouncerFile(
             tcp_keepintvl = 2
             tcp_keepcnt = 3
             tcp_user_timeout = 10000
+            """;
+
+    private static final String UNVERIFIED =
+            """
+            ; Use TLS if PostgreSQL offers it. To require and verify it, generate this file with --ca-file.
+            server_tls_sslmode = prefer
+            """;
+
+    private static final String VERIFIED =
+            """
+            ; PostgreSQL must have a certificate from this CA. Its name is not checked, because the primary changes.
+            server_tls_sslmode = verify-ca
+            server_tls_ca_file = %s
             """;
 
     private static final String LOOKED_UP =
@@ -110,7 +124,8 @@ public record PgbouncerFile(
         String admins = admin.map(PgbouncerFile::listItem).map(ADMIN::formatted).orElse("");
         String tls =
                 certificate.map(it -> CLIENT_TLS.formatted(it.file(), it.keyFile())).orElse("");
-        return databases + SETTINGS.formatted(port, port, lookedUp + admins) + tls;
+        String server = serverCa.map(VERIFIED::formatted).orElse(UNVERIFIED);
+        return databases + SETTINGS.formatted(port, port, lookedUp + admins, server) + tls;
     }
 
     private static String listItem(String user) {

@@ -12,8 +12,13 @@ import java.util.Optional;
  * @param cluster its name
  * @param port where clients connect to
  * @param certificate with which it offers TLS to clients
+ * @param serverCa with which it verifies PostgreSQL, if it has a certificate
  */
-public record PgpoolFile(String cluster, int port, Optional<PoolerCertificate> certificate) {
+public record PgpoolFile(
+        String cluster,
+        int port,
+        Optional<PoolerCertificate> certificate,
+        Optional<String> serverCa) {
     private static final String TEXT =
             """
             # Pgpool-II for the PostgreSQL cluster %s. It connects through HAProxy ("matriarchctl generate haproxy"),
@@ -60,6 +65,12 @@ public record PgpoolFile(String cluster, int port, Optional<PoolerCertificate> c
             enable_pool_hba = on
             """;
 
+    private static final String VERIFIED =
+            """
+            # PostgreSQL's certificate must be from this CA.
+            ssl_ca_cert = '%s'
+            """;
+
     private static final String HBA =
             """
             # Pgpool-II accepts TCP connections only with TLS, and only from the users in pool_passwd.
@@ -92,7 +103,8 @@ public record PgpoolFile(String cluster, int port, Optional<PoolerCertificate> c
     }
 
     public String text() {
+        String server = serverCa.map(VERIFIED::formatted).orElse("");
         return TEXT.formatted(Comments.word(cluster), port)
-                + certificate.map(it -> TLS.formatted(it.file(), it.keyFile())).orElse("");
+                + certificate.map(it -> TLS.formatted(it.file(), it.keyFile()) + server).orElse("");
     }
 }

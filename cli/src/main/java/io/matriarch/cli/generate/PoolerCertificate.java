@@ -32,6 +32,14 @@ public record PoolerCertificate(String file, String keyFile) {
         return usable ? Optional.of(new PoolerCertificate(file, keyFile)) : Optional.empty();
     }
 
+    /** The CA with which a member verifies the others, unless it also accepts them without TLS. */
+    public static Optional<String> caOfMember(Map<String, Object> config) {
+        String login = "postgresql.authentication.replication.";
+        return Optional.of(text(config, login + "sslrootcert"))
+                .filter(file -> file.startsWith("/"))
+                .filter(any -> text(config, login + "sslmode").matches("require|verify-.*"));
+    }
+
     private static boolean isOn(Map<String, Object> config, String path) {
         return text(config, path).matches("(?i)on|true|yes|1");
     }

@@ -24,7 +24,7 @@ public enum Routing {
             "--ca-file"),
     KEEPALIVED("--member", "--address", "--interface", "--ca-file"),
     NGINX("--port", "--part", "--ca-file"),
-    PGPOOL("--port", "--user", "--part", "--tls-cert", "--tls-key", "--no-tls"),
+    PGPOOL("--port", "--user", "--part", "--tls-cert", "--tls-key", "--no-tls", "--ca-file"),
     SYSTEMD("--user", "--from");
 
     public static final String WORDS = "haproxy|pgbouncer|keepalived|nginx|pgpool|systemd";

@@ -14,14 +14,21 @@ public final class SuperuserLogin {
     private SuperuserLogin() {}
 
     /** Empty unless the file is the {@code matriarchctl.yml} beside a {@code cluster.yml}. */
+    public static Optional<Path> caFile(Path ctlConfig) {
+        return Optional.of(ctlConfig.resolveSibling(ClusterConfigs.CA_CERTIFICATE))
+                .filter(any -> ctlConfig.endsWith(ClusterDirectory.CTL_CONFIG))
+                .filter(any -> Files.exists(ctlConfig.resolveSibling(ClusterSpecFile.NAME)));
+    }
+
+    /** Empty where {@link #caFile} is. */
     public static Optional<Credentials> of(Path ctlConfig) {
+        return caFile(ctlConfig).map(ca -> login(ctlConfig, ca.toString()));
+    }
+
+    private static Credentials login(Path ctlConfig, String ca) {
         Path source = ctlConfig.resolveSibling(ClusterSpecFile.NAME);
-        if (!ctlConfig.endsWith(ClusterDirectory.CTL_CONFIG) || !Files.exists(source)) {
-            return Optional.empty();
-        }
         Map<String, Object> settings =
                 ClusterSpecFile.read(source, Set.of(), warning -> {}).settings();
-        String ca = ctlConfig.resolveSibling(ClusterConfigs.CA_CERTIFICATE).toString();
         String pem = ctlConfig.resolveSibling(ClusterConfigs.CTL_PEM).toString();
         Map<String, String> login =
                 new HashMap<>(
@@ -38,6 +45,6 @@ public final class SuperuserLogin {
             NewClusterSettings.valueAt(settings, "postgresql.authentication.superuser." + key)
                     .ifPresent(value -> login.put(key, value.toString()));
         }
-        return Optional.of(new Credentials(login));
+        return new Credentials(login);
     }
 }
