@@ -180,7 +180,9 @@ public final class Rehearsals {
                 runners.stream().filter(one -> one.name().equals(candidate)).toList();
         boolean possible = prospects.stream().anyMatch(Prospect::first);
         if (!possible) {
-            return refused(candidate + " would not acquire the leader lease", prospects);
+            return waitsForPrimary(prospects)
+                    ? pending(candidate, prospects)
+                    : refused(candidate + " would not acquire the leader lease", prospects);
         }
         Optional<PostgresAction.FetchWal> fetch =
                 Decider.decide(new Viewpoint(here, cluster).withoutLeader(candidate, Set.of()))
@@ -199,6 +201,22 @@ public final class Rehearsals {
                                         .orElse("")),
                 missing,
                 lossWithoutLeader(candidate, source, missing) + unloggedTables(),
+                prospects);
+    }
+
+    private static boolean waitsForPrimary(List<Prospect> candidate) {
+        List<Reason> reasons = candidate.stream().flatMap(it -> it.reasons().stream()).toList();
+        return !reasons.isEmpty()
+                && reasons.stream().allMatch(reason -> reason.kind() == Reason.Kind.PRIMARY);
+    }
+
+    private static Rehearsal pending(String candidate, List<Prospect> prospects) {
+        return new Rehearsal(
+                false,
+                "the request would be accepted, but %s would wait while another member may accept writes"
+                        .formatted(candidate),
+                OptionalLong.empty(),
+                "the WAL that %s has not received when that member stops".formatted(candidate),
                 prospects);
     }
 

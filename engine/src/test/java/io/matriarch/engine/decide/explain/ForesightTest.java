@@ -385,4 +385,14 @@ class ForesightTest {
         assertThat(refused.possible()).isFalse();
         assertThat(refused.prospects().get(0).reasons().get(0).kind()).isEqualTo(Kind.NOFAILOVER);
     }
+
+    @Test
+    void aFailoverBesideARunningPrimaryWouldWait() {
+        Situations leaderless =
+                Situations.member().standby(END).formerlyLedBy("b").peer("b", true, END, Map.of());
+        Rehearsal pending = rehearse(leaderless, null, "a");
+        assertThat(pending.possible()).isFalse();
+        assertThat(pending.sentence()).contains("would be accepted", "would wait");
+        assertThat(pending.loss()).doesNotContain("refused");
+    }
 }
