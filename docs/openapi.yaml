@@ -1079,7 +1079,7 @@ components:
     force:
       name: force
       in: query
-      description: Skip the validation of timing settings and PostgreSQL parameter values.
+      description: Skip the validation of timing settings and PostgreSQL parameter values, and allow the demotion of a cluster that has logical slots.
       schema: {type: boolean, default: false}
 
   responses:

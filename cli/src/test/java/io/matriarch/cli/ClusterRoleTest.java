@@ -163,6 +163,7 @@ class ClusterRoleTest {
 
     @Test
     void theOperatorCanAcceptTheLossOfLogicalSlots() {
+        ctl.answers("PATCH /config?force=true", 200, "{}");
         publishLogicalSlot();
         ctl.naps.add(() -> become("standby_leader", "running"));
 
@@ -176,6 +177,7 @@ class ClusterRoleTest {
                         "--accept-data-loss");
 
         assertThat(result.err()).contains("logical slot \"cdc\"", "miss");
+        assertThat(ctl.requests).singleElement().asString().startsWith("PATCH /config?force=true ");
         assertThat(result.out()).contains("successfully demoted");
     }
 

@@ -106,7 +106,7 @@ public final class ClusterRoleFlow {
         if (!force) {
             confirm();
         }
-        Optional<Verdict> refused = patch(leader, section);
+        Optional<Verdict> refused = patch(leader, section, acceptDataLoss);
         if (refused.isPresent()) {
             return refused.get();
         }
@@ -138,35 +138,20 @@ public final class ClusterRoleFlow {
                 && picture.settings().otherSite().isPresent() == (turn == Turn.PROMOTE);
     }
 
-    /**
-     * Refuses while the cluster has logical slots. A slot without unread changes counts too,
-     * because it gets some with each write until the primary has stopped.
-     */
+    /** Refuses while the cluster has logical slots. */
     public static void checkDemotion(ClusterPicture picture) {
-        LogicalSlots slots = picture.view().status().logicalSlots();
-        if (!slots.required().isEmpty()) {
-            throw new CtlError(
-                    lossOf(slots)
-                            + " Stop the writers, let the consumers catch up, and drop the slots."
-                            + " To demote without that, run demote-cluster with --accept-data-loss");
+        Optional<String> refusal = picture.view().status().logicalSlots().demotionRefusal();
+        if (refusal.isPresent()) {
+            throw new CtlError(refusal.get());
         }
-    }
-
-    private static String lossOf(LogicalSlots slots) {
-        return "The other cluster does not get the "
-                + LogicalSlots.describe(slots.required())
-                + ", so consumers will miss the changes that they have not read.";
     }
 
     private void warnOfLogicalSlots(LogicalSlots slots) {
-        if (!slots.required().isEmpty()) {
-            console.warn(
-                    surroundings.clock(),
-                    lossOf(slots)
-                            + (slots.failover().isEmpty()
-                                    ? ""
-                                    : " Drop the failover slots first, or their copies on the standbys will retain WAL without end."));
-        }
+        String copies =
+                slots.failover().isEmpty()
+                        ? ""
+                        : " Drop the failover slots first, or their copies on the standbys will retain WAL without end.";
+        slots.lossInDemotion().ifPresent(loss -> console.warn(surroundings.clock(), loss + copies));
     }
 
     /** Whether the primary cluster is still unreachable after a short wait. */
@@ -230,14 +215,15 @@ public final class ClusterRoleFlow {
     }
 
     /** How it ended, if nothing is to be waited for. */
-    private Optional<Verdict> patch(Member leader, Optional<Map<String, Object>> section) {
+    private Optional<Verdict> patch(
+            Member leader, Optional<Map<String, Object>> section, boolean acceptDataLoss) {
+        String path = acceptDataLoss ? "/config?force=true" : "/config";
         Map<String, Object> body =
                 Collections.singletonMap("standby_cluster", section.orElse(null));
         String failed = "Failed to " + turn.verb + " " + session.cluster() + " cluster: ";
         try {
             RestResponse answer =
-                    session.api()
-                            .send(leader, "PATCH", "/config", Optional.of(body), MemberApi.SHORT);
+                    session.api().send(leader, "PATCH", path, Optional.of(body), MemberApi.SHORT);
             if (answer.status() == 200) {
                 return Optional.empty();
             }

@@ -9,6 +9,7 @@ import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.ConfigMask;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
@@ -151,7 +152,7 @@ final class ClusterEndpoints {
         if (after.equals(before) && view.config().isPresent()) {
             return stored(after);
         }
-        Optional<Response> refusal = refusal(before, after, forced);
+        Optional<Response> refusal = refusal(view, before, after, forced);
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -179,7 +180,7 @@ final class ClusterEndpoints {
         if (before.equals(document)) {
             return stored(document);
         }
-        Optional<Response> refusal = refusal(before, document, forced);
+        Optional<Response> refusal = refusal(view, before, document, forced);
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -211,19 +212,25 @@ final class ClusterEndpoints {
     }
 
     private Response check(Map<String, Object> document, boolean forced) {
-        Map<String, Object> before = store.read().config().orElse(Map.of());
-        return refusal(before, ConfigMask.restored(before, document), forced)
+        ClusterView view = store.read();
+        Map<String, Object> before = view.config().orElse(Map.of());
+        return refusal(view, before, ConfigMask.restored(before, document), forced)
                 .orElseGet(() -> Response.json(200, List.of()));
     }
 
     /**
-     * What no member could keep is refused always; unusable timing and parameters, unless somebody
-     * insists. A document that is unusable already may be changed in any way: the change may be the
-     * way out.
+     * What no member could keep is refused always; a demotion that loses logical slots, unusable
+     * timing and parameters, unless somebody insists. A document that is unusable already may be
+     * changed in any way: the change may be the way out.
      */
     private Optional<Response> refusal(
-            Map<String, Object> before, Map<String, Object> after, boolean forced) {
-        Optional<String> refusal = ConfigChange.refusal(before, after);
+            ClusterView view,
+            Map<String, Object> before,
+            Map<String, Object> after,
+            boolean forced) {
+        Optional<String> refusal =
+                ConfigChange.refusal(before, after)
+                        .or(() -> forced ? Optional.empty() : demotionRefusal(view, before, after));
         if (refusal.isPresent() || forced || ConfigChange.unusable(before).isPresent()) {
             return refusal.map(text -> problems(List.of(text)));
         }
@@ -232,6 +239,14 @@ final class ClusterEndpoints {
                         .map(List::of)
                         .orElseGet(() -> parameters.problems(before, after));
         return problems.isEmpty() ? Optional.empty() : Optional.of(problems(problems));
+    }
+
+    private static Optional<String> demotionRefusal(
+            ClusterView view, Map<String, Object> before, Map<String, Object> after) {
+        return view.status()
+                .logicalSlots()
+                .demotionRefusal()
+                .filter(any -> OtherSite.of(before).isEmpty() && OtherSite.of(after).isPresent());
     }
 
     private static Response problems(List<String> sentences) {

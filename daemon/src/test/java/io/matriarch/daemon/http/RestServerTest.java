@@ -167,6 +167,17 @@ class RestServerTest {
     }
 
     @Test
+    void aDemotionThatLosesALogicalSlotNeedsForce() {
+        api.put("status", "{\"optime\":1,\"matriarch_logical_slots\":{\"required\":[\"cdc\"]}}");
+        String demotion = "{\"standby_cluster\": {\"host\": \"127.0.0.1\"}}";
+        for (String method : List.of("PATCH", "PUT")) {
+            assertThat(api.call(method, "/config", demotion)).startsWith("422 ").contains("cdc");
+        }
+        assertThat(api.call("PATCH", "/config", "{\"ttl\": 40}")).startsWith("200 {");
+        assertThat(api.call("PATCH", "/config?force=true", demotion)).startsWith("200 {");
+    }
+
+    @Test
     void patchesTheConfiguration() {
         assertThat(api.call("GET", "/config"))
                 .isEqualTo("200 {\"ttl\": 30, \"postgresql\": {\"use_slots\": true}}");

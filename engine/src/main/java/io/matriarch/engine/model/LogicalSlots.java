@@ -113,6 +113,29 @@ public record LogicalSlots(
                                 + name));
     }
 
+    /**
+     * What a demotion of the cluster would lose. A slot without unread changes counts too, because
+     * it gets some with each write until the primary has stopped.
+     */
+    public Optional<String> lossInDemotion() {
+        return required.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "The other cluster does not get the "
+                                + describe(required)
+                                + ", so consumers will miss the changes that they have not read.");
+    }
+
+    /** Why a demotion of the cluster is refused. */
+    public Optional<String> demotionRefusal() {
+        return lossInDemotion()
+                .map(
+                        loss ->
+                                loss
+                                        + " Stop the writers, let the consumers catch up, and drop the slots."
+                                        + " To demote without that, run matriarchctl demote-cluster with --accept-data-loss");
+    }
+
     /** For messages. */
     public static String lacking(String member, Collection<String> slots) {
         return member + " has no usable copy of " + describe(slots);
