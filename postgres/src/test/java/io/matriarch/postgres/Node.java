@@ -424,7 +424,8 @@ public final class Node implements AutoCloseable {
                 Optional.empty(),
                 Optional.empty(),
                 Placement.NONE,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     public Connection connect() throws SQLException {

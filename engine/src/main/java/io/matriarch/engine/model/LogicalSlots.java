@@ -46,7 +46,8 @@ public record LogicalSlots(
 
         SlotSettings configured = SlotSettings.of(settings.document());
         Map<String, Decoding> created = new TreeMap<>(local.definitions());
-        created.entrySet().removeIf(it -> !configured.isOfConsumer(it.getKey(), it.getValue()));
+        created.entrySet()
+                .removeIf(it -> !configured.isOfConsumer(it.getKey(), Optional.of(it.getValue())));
         Set<String> synced =
                 settings.managesFailoverSlots() || local.synchronizes()
                         ? local.failover()

@@ -168,13 +168,15 @@ public record SlotSettings(
     }
 
     /**
-     * Whether a logical slot of the primary survives like a permanent one, although no entry
-     * describes it. That includes a slot whose entry has been changed.
+     * Whether a slot of the primary survives like a permanent one, although no entry describes it.
+     * That includes a slot whose entry has been changed.
+     *
+     * @param decoding empty for a physical slot
      */
-    public boolean isOfConsumer(String name, Decoding decoding) {
+    public boolean isOfConsumer(String name, Optional<Decoding> decoding) {
         return permanent.containsKey(name)
-                ? !permanent.get(name).decoding().equals(Optional.of(decoding))
-                : !isOfTableCopy(name) && !ignores(name, Optional.of(decoding));
+                ? !permanent.get(name).decoding().equals(decoding)
+                : !isOfTableCopy(name) && !ignores(name, decoding);
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,6 +142,8 @@ final class Publisher {
                 m.id(),
                 m.term(),
                 m.placement(),
-                m.defects());
+                m.defects(),
+                m.consumerSlots().keySet().stream()
+                        .collect(Collectors.toMap(name -> name, name -> Lsn.ZERO)));
     }
 }

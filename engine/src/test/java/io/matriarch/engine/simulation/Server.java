@@ -527,7 +527,8 @@ final class Server {
     SlotStatus slotStatus() {
         Set<String> usable = new TreeSet<>(slot.status().usable());
         slotFiles.forEach((slotName, file) -> file.plugin().ifPresent(any -> usable.add(slotName)));
-        return new SlotStatus(usable, slot.status().failover(), List.of(), Map.of(), false);
+        return new SlotStatus(
+                usable, slot.status().failover(), List.of(), Map.of(), false, Map.of());
     }
 
     /** When the present phase began, of those that are announced. */

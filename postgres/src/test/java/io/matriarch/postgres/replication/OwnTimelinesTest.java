@@ -168,7 +168,8 @@ class OwnTimelinesTest {
                 term.map(any -> "id"),
                 term,
                 Placement.NONE,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     private static ClusterView view(

@@ -346,7 +346,8 @@ final class Viewpoint {
                                 published.failover(),
                                 List.of(),
                                 published.consumers(),
-                                true));
+                                true,
+                                Map.of()));
         return new LocalState(
                 LocalState.DataDirectory.PRESENT,
                 "",

@@ -262,7 +262,8 @@ final class Incident {
                         Set.of(),
                         List.of(),
                         Map.of("cdc", new Decoding("shop", "pgoutput")),
-                        false);
+                        false,
+                        Map.of());
         return status(status -> with(with(status, "logical", slots), "serverVersion", 180000));
     }
 

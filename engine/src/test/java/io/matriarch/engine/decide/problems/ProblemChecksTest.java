@@ -569,7 +569,14 @@ class ProblemChecksTest {
                         "resynchronize its consumer"),
                 new Row(
                         onPrimary()
-                                .logical(new SlotStatus(cdc, cdc, List.of("gone"), Map.of(), true)),
+                                .logical(
+                                        new SlotStatus(
+                                                cdc,
+                                                cdc,
+                                                List.of("gone"),
+                                                Map.of(),
+                                                true,
+                                                Map.of())),
                         "warning consumers_stalled",
                         "inactive or far behind: gone",
                         "get the standby streaming"),

@@ -158,7 +158,8 @@ public final class Situations {
                 Optional.empty(),
                 Optional.empty(),
                 Placement.NONE,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     public static LocalState running(boolean recovery, int timeline, long position) {
@@ -630,7 +631,8 @@ public final class Situations {
                         m.id(),
                         m.term(),
                         Placement.NONE,
-                        Optional.empty()));
+                        Optional.empty(),
+                        Map.of()));
         return this;
     }
 
@@ -671,7 +673,8 @@ public final class Situations {
                         m.id(),
                         m.term(),
                         Placement.NONE,
-                        Optional.empty()));
+                        Optional.empty(),
+                        Map.of()));
         return this;
     }
 
@@ -1119,7 +1122,8 @@ public final class Situations {
                         memberId,
                         published,
                         Placement.NONE,
-                        Optional.empty()));
+                        Optional.empty(),
+                        Map.of()));
         return this;
     }
 
@@ -1149,7 +1153,8 @@ public final class Situations {
                         m.id(),
                         m.term(),
                         m.placement(),
-                        Optional.of(List.of(defects))));
+                        Optional.of(List.of(defects)),
+                        Map.of()));
         return this;
     }
 
