@@ -5,6 +5,7 @@ import io.matriarch.postgres.os.FileTrees;
 import io.matriarch.postgres.os.LosslessText;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.OperatorFiles;
+import io.matriarch.postgres.server.DaemonFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.wal.WalDirectory;
@@ -29,8 +30,7 @@ record RestoredFiles(RestoreDirectory directory) {
 
     /** They describe the member that the backup was taken from. */
     private static final Pattern NOT_RESTORED =
-            Pattern.compile(
-                    "postmaster\\.(pid|opts)|\\w+\\.signal|promote|tablespace_map|matriarch\\..*");
+            Pattern.compile("postmaster\\.(pid|opts)|\\w+\\.signal|promote|tablespace_map");
 
     /**
      * Afterwards the backup has no link to a live file, and nothing that identifies its source
@@ -140,7 +140,7 @@ record RestoredFiles(RestoreDirectory directory) {
         for (Path entry : FileTree.entries(wal)) {
             if (WalDirectory.isSegment(FileTree.name(entry))) {
                 Files.createFile(WalDirectory.status(entry, "done"));
-            } else if (FileTree.name(entry).startsWith("matriarch")) {
+            } else if (DaemonFile.matches(FileTree.name(entry))) {
                 FileTrees.delete(entry);
             }
         }
@@ -165,7 +165,8 @@ record RestoredFiles(RestoreDirectory directory) {
 
     private void removeSourceState() throws IOException {
         for (Path entry : FileTree.entries(copy())) {
-            if (NOT_RESTORED.matcher(FileTree.name(entry)).matches()) {
+            if (NOT_RESTORED.matcher(FileTree.name(entry)).matches()
+                    || DaemonFile.matches(FileTree.name(entry))) {
                 FileTrees.delete(entry);
             } else if (Files.isSymbolicLink(entry)
                     && OperatorFiles.belongsToServer(entry)

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.rewind;
 
 import io.matriarch.postgres.os.ShellWords;
+import io.matriarch.postgres.server.DaemonFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -39,11 +40,12 @@ record UserFile(Path path, PosixFileAttributes attributes, boolean own) {
      */
     private static final Pattern OF_POSTGRES =
             Pattern.compile(
-                    "base|global|pg_(wal|tblspc|xact|multixact|commit_ts|logical|stat|twophase)|PG_VERSION|.*[.]signal|matriarch[.].*|"
+                    "base|global|pg_(wal|tblspc|xact|multixact|commit_ts|logical|stat|twophase)|PG_VERSION|.*[.]signal|"
                             + SourceFiles.SKIPPED);
 
     static boolean isOfPostgres(Path data, Path path) {
-        return OF_POSTGRES.matcher(data.relativize(path).getName(0).toString()).matches();
+        String name = data.relativize(path).getName(0).toString();
+        return OF_POSTGRES.matcher(name).matches() || DaemonFile.matches(name);
     }
 
     /** The user's entries at the top of the data directory. */

@@ -74,6 +74,7 @@ class RewindObstaclesTest {
             Files.createSymbolicLink(node.data().resolve("server.crt"), Path.of("../crt"));
             Files.createSymbolicLink(node.data().resolve("only-" + node.name), Path.of("../crt"));
             Files.writeString(node.data().resolve("pg_hba.conf.orig"), node.name);
+            Files.writeString(node.data().resolve("matriarch.yml"), node.name);
         }
         Path log = UnfinishedCopyTest.own(Files.createDirectory(base.resolve("log")));
         Files.createSymbolicLink(target.data().resolve("log"), log);
@@ -87,6 +88,7 @@ class RewindObstaclesTest {
         assertThat(target.data().resolve("only-a")).isSymbolicLink();
         assertThat(target.data().resolve("log")).isSymbolicLink().isEmptyDirectory();
         assertThat(target.data().resolve("pg_hba.conf.orig")).hasContent("a");
+        assertThat(target.data().resolve("matriarch.yml")).hasContent("a");
         assertThat(target.home).isDirectoryNotContaining("glob:**-during-rewind");
 
         // As if the daemon had been killed during the rewind
