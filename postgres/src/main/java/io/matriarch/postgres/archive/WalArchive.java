@@ -132,6 +132,13 @@ public final class WalArchive {
                 cancellation);
     }
 
+    /** False after a cancellation. */
+    public boolean has(String restoreCommand, String name, Cancellation cancellation)
+            throws IOException {
+        return read(restoreCommand, name, copy -> Files.size(copy) > 0, LONG_LIMIT, cancellation)
+                .orElse(false);
+    }
+
     /** The text of a history file. Empty as for {@link #read}. */
     public Optional<String> history(String restoreCommand, int timeline, Cancellation cancellation)
             throws IOException {

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RestoreSettings {
     private static final Logger log = LoggerFactory.getLogger(RestoreSettings.class);
-    private static final String COMMAND = "restore_command";
+    static final String COMMAND = "restore_command";
+    static final String TIMELINE = "recovery_target_timeline";
     private static final String ACTION = "recovery_target_action";
 
     /** Of these PostgreSQL takes one. */
@@ -43,7 +44,7 @@ final class RestoreSettings {
                     "archive_cleanup_command",
                     "recovery_end_command",
                     "recovery_target_inclusive",
-                    "recovery_target_timeline");
+                    TIMELINE);
 
     private static final List<String> OF_STANDBYS =
             List.of(
@@ -182,6 +183,8 @@ final class RestoreSettings {
                         .ifPresent(value -> found.put(name, value));
             }
         }
+        // postgres -C also prints the default, which the command has not chosen.
+        found.remove(TIMELINE, "latest");
         return found;
     }
 }

@@ -1,6 +1,9 @@
 package io.matriarch.postgres.bootstrap;
 
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Role;
+import io.matriarch.postgres.archive.OtherBranches;
+import io.matriarch.postgres.archive.WalArchive;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.os.Cancellation;
@@ -10,9 +13,13 @@ import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerLifecycle;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -54,7 +61,11 @@ final class Restorer {
                 installation.get().files().write(directory.path().resolve("recovery.signal"), "");
             }
             lifecycle.report(ServerLifecycle.Event.BOOTSTRAP_RECOVERY_BEGUN);
+            int backupTimeline = timeline();
             server.recover(archive, cancellation);
+            if (archive.isPresent()) {
+                requireOwnTimeline(archive.get(), backupTimeline, cancellation);
+            }
         }
         SingleUserSession session = new SingleUserSession(installation, tracker);
         new CopiedSubscriptions(session).disable(files.configured(), cancellation);
@@ -66,6 +77,43 @@ final class Restorer {
             throw new BootstrapFailure(missing.get());
         }
         server.removeFiles();
+    }
+
+    /** Fails if the recovery may have followed a test copy, unless its timeline was chosen. */
+    private void requireOwnTimeline(
+            Recovery recovery, int backupTimeline, Cancellation cancellation)
+            throws IOException, BootstrapFailure {
+        Path data = installation.get().dataPath();
+        List<HistoryLine> history = WalDirectory.timeline(data, timeline()).history();
+        if (recovery.parameters().containsKey(RestoreSettings.TIMELINE)
+                || history.getLast().timeline() <= backupTimeline) {
+            return;
+        }
+
+        String command = recovery.parameters().get(RestoreSettings.COMMAND);
+        WalArchive archive = new WalArchive(installation, "bootstrap");
+        OtherBranches branches =
+                new OtherBranches(
+                        name -> archive.has(command, name, cancellation),
+                        timeline -> archive.history(command, timeline, cancellation),
+                        data,
+                        backupTimeline,
+                        history.getLast().timeline());
+        Set<Integer> others =
+                branches.unsettled(
+                        Optional.of(history.getLast().switchedAt())
+                                .filter(any -> RestoreSettings.hasTarget(recovery)));
+        if (!others.isEmpty()) {
+            throw new BootstrapFailure(
+                    branches.doubt(others)
+                            + "; set recovery_target_timeline to the number of the cluster's own timeline");
+        }
+    }
+
+    private int timeline() throws IOException {
+        return ControlFile.head(installation.get())
+                .orElseThrow(() -> new IOException("could not read pg_control of the backup"))
+                .timeline();
     }
 
     private boolean shutDown() {

@@ -6,6 +6,7 @@ import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.archive.ArchiveProbe;
+import io.matriarch.postgres.archive.OtherBranches;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.wal.WalDirectory;
@@ -164,12 +165,15 @@ record PointInTimeRecovery(
             return Optional.empty();
         }
         RestoredCopy copy = RestoredCopy.require(directory());
-        Set<Integer> others = new OtherBranches(backups.tool(), archive(), server.data()).of(copy);
+        Set<Integer> others = branches(copy).all();
         return others.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         "replay has followed timeline %d, the newest in the archive, and stopped %s. Other timelines have WAL that it does not contain: %s. If commits are missing, restore again with --timeline"
-                                .formatted(copy.timeline(), end.describe(target), list(others)));
+                                .formatted(
+                                        copy.timeline(),
+                                        end.describe(target),
+                                        OtherBranches.list(others)));
     }
 
     /** Fails if the restored data may be that of a test copy, and not the cluster's. */
@@ -178,22 +182,33 @@ record PointInTimeRecovery(
         if (copy.isEmpty() || isTimelineKnown(target)) {
             return;
         }
-        Set<Integer> others =
-                new OtherBranches(backups.tool(), archive(), server.data()).unsettled(copy.get());
+        OtherBranches branches = branches(copy.get());
+        boolean toEnd = copy.get().target().kind() == RestoreTarget.Kind.END;
+        Set<Integer> others = branches.unsettled(copy.get().position().filter(any -> !toEnd));
         if (!others.isEmpty()) {
             throw new IOException(
-                    "timeline %d can belong to a test copy, because other timelines in the archive have WAL that it does not contain: %s. Restore each with --timeline and without --promote, check its data, and promote the cluster's own"
-                            .formatted(copy.get().timeline(), list(others)));
+                    branches.doubt(others)
+                            + ". Restore each with --timeline and without --promote, check its data, and promote the cluster's own");
         }
+    }
+
+    private OtherBranches branches(RestoredCopy copy) throws IOException {
+        BackupTool tool = backups.tool();
+        Optional<Backup> backup =
+                copy.backup().isEmpty() || copy.timeline() == 1
+                        ? Optional.empty()
+                        : Optional.of(tool.describe(copy.backup().get()));
+        return new OtherBranches(
+                name -> archive().absence(server.data(), name).isEmpty(),
+                timeline -> tool.history(backup, timeline),
+                server.data(),
+                backup.map(Backup::timeline).orElse(1),
+                copy.timeline());
     }
 
     private boolean isTimelineKnown(RestoreTarget target) throws IOException {
         return target.timeline().isPresent()
                 || cluster.read().systemId().equals(Optional.of(systemId()));
-    }
-
-    private static String list(Set<Integer> timelines) {
-        return timelines.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     private String systemId() throws IOException {

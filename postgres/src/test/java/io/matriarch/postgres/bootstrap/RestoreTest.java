@@ -102,6 +102,37 @@ public class RestoreTest {
         }
     }
 
+    @Test
+    void theTimelineOfATestCopyIsFollowedOnlyOnRequest() throws Exception {
+        Path archive = UnfinishedCopyTest.own(Files.createDirectory(base.resolve("archive")));
+        String command = "cp " + archive + "/%f %p || " + backup.restoreCommand();
+        try (Node copy = new Node(base, "copy")) {
+            copy.parameters.put("archive_mode", "on");
+            copy.parameters.put(
+                    "archive_command",
+                    "cp %p ARCHIVE/tmp && mv ARCHIVE/tmp ARCHIVE/%f"
+                            .replace("ARCHIVE", archive.toString()));
+            reopen(copy);
+            copy.method = method(copying(backup.whole(), copy), command);
+            copy.mustRun(new PostgresAction.Bootstrap());
+            copy.sql("INSERT INTO t VALUES (3)");
+            String segment = copy.sql("SELECT pg_walfile_name(pg_switch_wal())");
+            eventually().until(() -> Files.exists(archive.resolve(segment)));
+        }
+        try (Node a = new Node(base, "a")) {
+            a.method = method(copying(backup.whole(), a), Map.of("restore_command", command));
+            assertThat(a.run(new PostgresAction.Bootstrap()).toString())
+                    .contains("timeline 2 can belong to a test copy", "recovery_target_timeline");
+
+            a.method =
+                    method(
+                            copying(backup.whole(), a),
+                            Map.of("restore_command", command, "recovery_target_timeline", "1"));
+            a.mustRun(new PostgresAction.Bootstrap());
+            assertThat(a.sql(ROWS)).isEqualTo("1,2,666");
+        }
+    }
+
     /** A tool that sets up the recovery to the restore point, as pgBackRest and Barman do. */
     private Map<String, Object> tool(Node node, String signal, String keep) throws IOException {
         Path settings = base.resolve("settings");

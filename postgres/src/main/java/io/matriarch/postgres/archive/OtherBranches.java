@@ -1,9 +1,7 @@
-package io.matriarch.postgres.restore;
+package io.matriarch.postgres.archive;
 
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.restore.RestoreTarget;
-import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
@@ -13,12 +11,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
- * Without the DCS, a restore follows the newest timeline in the archive. That timeline can belong
+ * Without the DCS, a recovery follows the newest timeline in the archive. That timeline can belong
  * to a test copy that was promoted with the cluster's archive_command.
+ *
+ * @param data the recovered data, with the history file of the followed timeline
+ * @param backupTimeline 1 if it is unknown
+ * @param followed the timeline that the recovery has followed
  */
-record OtherBranches(BackupTool tool, ArchiveProbe archive, Path data) {
+public record OtherBranches(
+        Segments segments, Histories histories, Path data, int backupTimeline, int followed) {
+    /** Tells whether the archive has a WAL segment. */
+    public interface Segments {
+        boolean has(String name) throws IOException;
+    }
+
+    /** Reads history files from the archive. */
+    public interface Histories {
+        Optional<String> read(int timeline) throws IOException;
+    }
+
     /**
      * Where the WAL of another branch would begin.
      *
@@ -26,19 +40,32 @@ record OtherBranches(BackupTool tool, ArchiveProbe archive, Path data) {
      */
     private record Fork(int timeline, Lsn at, long firstByte, boolean settled) {}
 
-    /** The timelines with archived WAL that is not in the history of the copy's timeline. */
-    Set<Integer> of(RestoredCopy copy) throws IOException {
-        return withWal(forks(copy));
+    /** The timelines with archived WAL that is not in the history of the followed timeline. */
+    public Set<Integer> all() throws IOException {
+        return withWal(forks());
     }
 
-    /** Those of them on which the cluster may have continued before the copy's target. */
-    Set<Integer> unsettled(RestoredCopy copy) throws IOException {
-        boolean toEnd = copy.target().kind() == RestoreTarget.Kind.END;
-        Lsn position = copy.position().orElseThrow();
+    /**
+     * Those of them on which the cluster may have continued before the recovery's target.
+     *
+     * @param target empty for the end of the archive
+     */
+    public Set<Integer> unsettled(Optional<Lsn> target) throws IOException {
         return withWal(
-                forks(copy).stream()
-                        .filter(fork -> !fork.settled && (toEnd || !fork.at.after(position)))
+                forks().stream()
+                        .filter(fork -> !fork.settled && target.filter(fork.at::after).isEmpty())
                         .toList());
+    }
+
+    /** For messages. */
+    public static String list(Set<Integer> timelines) {
+        return timelines.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+
+    /** Why the recovered data is refused. */
+    public String doubt(Set<Integer> others) {
+        return "timeline %d can belong to a test copy, because other timelines in the archive have WAL that it does not contain: %s"
+                .formatted(followed, list(others));
     }
 
     private Set<Integer> withWal(List<Fork> forks) throws IOException {
@@ -46,25 +73,21 @@ record OtherBranches(BackupTool tool, ArchiveProbe archive, Path data) {
         long size = WalDirectory.read(data).segmentSize();
         for (Fork fork : forks) {
             String segment = WalDirectory.segmentName(fork.timeline, fork.firstByte, size);
-            if (archive.absence(data, segment).isEmpty()) {
+            if (segments.has(segment)) {
                 found.add(fork.timeline);
             }
         }
         return found;
     }
 
-    private List<Fork> forks(RestoredCopy copy) throws IOException {
-        List<HistoryLine> history = WalDirectory.timeline(data, copy.timeline()).history();
+    private List<Fork> forks() throws IOException {
+        List<HistoryLine> history = WalDirectory.timeline(data, followed).history();
         if (history.isEmpty()) {
             return List.of();
         }
-        Optional<Backup> backup =
-                copy.backup().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(tool.describe(copy.backup().get()));
         List<Integer> path = new ArrayList<>(history.stream().map(HistoryLine::timeline).toList());
-        path.add(copy.timeline());
-        int own = backup.map(Backup::timeline).orElse(1);
+        path.add(followed);
+        int own = backupTimeline;
         for (int i = 0; i < history.size(); i++) {
             own = history.get(i).isRestore() ? Math.max(own, path.get(i + 1)) : own;
         }
@@ -75,9 +98,9 @@ record OtherBranches(BackupTool tool, ArchiveProbe archive, Path data) {
                 forks.add(new Fork(line.timeline(), line.switchedAt(), afterSwitch(line), settled));
             }
         }
-        for (int number = path.getFirst() + 1; number < copy.timeline(); number++) {
+        for (int number = path.getFirst() + 1; number < followed; number++) {
             if (!path.contains(number)) {
-                String text = tool.history(backup, number).orElse("");
+                String text = histories.read(number).orElse("");
                 Lsn begin = new WalDirectory.Timeline(number, HistoryFile.parse(text)).begin();
                 forks.add(new Fork(number, begin, begin.bytes(), number < own));
             }
