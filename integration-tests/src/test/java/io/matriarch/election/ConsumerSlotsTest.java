@@ -28,8 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConsumerSlotsTest {
     private static final String LOGICAL =
             "select slot_name from pg_replication_slots where confirmed_flush_lsn is not null order by 1";
-    private static final String PHYSICAL =
-            "select restart_lsn from pg_replication_slots where slot_name = 'wal'";
     private static final Pattern INSERT = Pattern.compile("INSERT: id\\[text]:'([^']*)'");
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
@@ -100,82 +98,6 @@ class ConsumerSlotsTest {
             cluster.await("no slot on " + node.name(), () -> node.column(LOGICAL).isEmpty());
         }
         assertThat(primary.explainedProblems()).noneMatch(code -> code.contains("logical_slot"));
-    }
-
-    @ParameterizedTest(name = "PostgreSQL {0}")
-    @ValueSource(ints = {15, 18})
-    void pgReceivewalKeepsItsSlotAcrossASwitchoverAndAFailover(int major) throws Exception {
-        Node first = start(major, 3);
-        cluster.run(client("pg_receivewal", "--slot=wal", "--create-slot"));
-        Process receiver = receiveWal(SubscriberServer.addresses(cluster.lab()));
-        awaitPhysicalSlots(first);
-
-        Node second = cluster.awaitSynchronous(first, cluster.others(first));
-        cluster.switchover(first, second);
-        awaitPhysicalSlots(cluster.awaitHealthy());
-
-        // The consumer is away during the failover, and the copies must stay at its position.
-        receiver.destroyForcibly().waitFor();
-        String needed = second.column(PHYSICAL).getFirst();
-        switchWal(second);
-        switchWal(second);
-        cluster.awaitSynchronous(second, cluster.others(second));
-        second.kill();
-        Node third = cluster.awaitPrimary(cluster.others(second));
-        second.start();
-        cluster.awaitHealthy();
-        assertThat(third.column(PHYSICAL + " and restart_lsn <= '" + needed + "'")).hasSize(1);
-        receiver = receiveWal(SubscriberServer.addresses(cluster.lab()));
-        awaitPhysicalSlots(third);
-
-        // A consumer that stays with one host makes no member retain WAL.
-        receiver.destroyForcibly().waitFor();
-        int port = cluster.lab().member(third.name()).postgresPort();
-        receiver =
-                receiveWal(
-                        "host=127.0.0.1 user=postgres port=%d password=%s"
-                                .formatted(port, cluster.lab().password()));
-        cluster.switchover(third, cluster.awaitSynchronous(third, cluster.others(third)));
-        Node last = cluster.awaitHealthy();
-        awaitPhysicalSlots(last);
-
-        receiver.destroyForcibly().waitFor();
-        cluster.run(client("pg_receivewal", "--slot=wal", "--drop-slot"));
-        for (Node node : cluster.others(third)) {
-            cluster.await("no copy on " + node.name(), () -> node.column(PHYSICAL).isEmpty());
-        }
-        assertThat(third.column(PHYSICAL)).as("the slot that was read on this standby").hasSize(1);
-    }
-
-    private Process receiveWal(String address) throws Exception {
-        return cluster.lab()
-                .startBeside(
-                        List.of(
-                                "sh",
-                                "-c",
-                                "mkdir -p \"$1\" && exec \"$0\" --slot=wal --synchronous -D \"$1\" -d \"$2\"",
-                                binDir + "/pg_receivewal",
-                                cluster.lab().directory().resolve("received").toString(),
-                                address),
-                        "pg_receivewal.log");
-    }
-
-    private static void switchWal(Node primary) throws Exception {
-        primary.execute("select pg_logical_emit_message(true, 'test', 'x')");
-        primary.execute("select pg_switch_wal()");
-    }
-
-    /** Waits until the slot has passed new WAL on every member. */
-    private void awaitPhysicalSlots(Node primary) throws Exception {
-        String position = primary.column("select pg_current_wal_lsn()").getFirst();
-        switchWal(primary);
-        for (Node node : cluster.nodes()) {
-            cluster.await(
-                    "the physical slot on " + node.name(),
-                    () ->
-                            !node.column(PHYSICAL + " and restart_lsn > '" + position + "'")
-                                    .isEmpty());
-        }
     }
 
     @Test

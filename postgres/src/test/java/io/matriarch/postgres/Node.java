@@ -424,8 +424,7 @@ public final class Node implements AutoCloseable {
                 Optional.empty(),
                 Optional.empty(),
                 Placement.NONE,
-                Optional.empty(),
-                Map.of());
+                Optional.empty());
     }
 
     public Connection connect() throws SQLException {

@@ -63,7 +63,10 @@ final class SuccessorQuorum {
                     .anyMatch(member -> !member.name().equals(me) && member.isRunning());
         }
         return !view.isLeader(me)
-                && view.leaderMember().flatMap(Member::role).filter(Role::leads).isEmpty();
+                && view.leaderMember()
+                        .flatMap(Member::role)
+                        .filter(role -> role == Role.PRIMARY || role == Role.STANDBY_LEADER)
+                        .isEmpty();
     }
 
     /** Call after the HA loop has ended. Blocks for up to 3 s. */

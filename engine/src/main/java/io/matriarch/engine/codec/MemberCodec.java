@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** The value of {@code members/NAME}. */
 final class MemberCodec {
@@ -22,7 +21,6 @@ final class MemberCodec {
     private static final String TERM = "matriarch_term";
     private static final String RAFT_ADDRESS = "matriarch_raft_address";
     private static final String DEFECTS = "matriarch_defects";
-    private static final String CONSUMER_SLOTS = "matriarch_consumer_slots";
 
     private MemberCodec() {}
 
@@ -55,8 +53,7 @@ final class MemberCodec {
                 fields.text(ID),
                 fields.object(TERM).flatMap(TermCodec::term),
                 new Placement(fields.text("site"), fields.text(RAFT_ADDRESS)),
-                defects(fields),
-                ValueReader.slots(Optional.ofNullable(fields.values().get(CONSUMER_SLOTS))));
+                defects(fields));
     }
 
     private static Optional<List<HostDefect>> defects(Fields fields) {
@@ -174,11 +171,6 @@ final class MemberCodec {
         member.defects()
                 .map(defects -> defects.stream().map(MemberCodec::values).toList())
                 .ifPresent(defects -> fields.put(DEFECTS, defects));
-        if (!member.consumerSlots().isEmpty()) {
-            Map<String, Long> positions = new TreeMap<>();
-            member.consumerSlots().forEach((name, lsn) -> positions.put(name, lsn.bytes()));
-            fields.put(CONSUMER_SLOTS, positions);
-        }
         return new MemberEntry(
                 member.name(),
                 new Value(Json.compact(fields), addresses(member)),

@@ -129,7 +129,7 @@ final class ValueReader {
         return value instanceof String text ? Fields.parseValue(text) : Optional.ofNullable(value);
     }
 
-    static Map<String, Lsn> slots(Optional<Object> value) {
+    private static Map<String, Lsn> slots(Optional<Object> value) {
         Map<String, Lsn> slots = new TreeMap<>();
         if (value.orElse(null) instanceof Map<?, ?> map) {
             map.forEach(

@@ -186,14 +186,6 @@ public record ClusterView(
                                         .findFirst());
     }
 
-    /** Whether the daemons reserve this slot name for a member, a placeholder or the archive. */
-    public boolean isDaemonSlot(String slot) {
-        return slot.equals(ArchiveProgress.SLOT)
-                || slot.equals(StandbyNames.NOBODY)
-                || status.retainSlots().contains(slot)
-                || members.keySet().stream().map(SlotName::of).anyMatch(slot::equals);
-    }
-
     /** The sites of the members, sorted. */
     public List<String> sites() {
         return members.values().stream()

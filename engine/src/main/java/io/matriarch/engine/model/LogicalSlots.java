@@ -46,8 +46,7 @@ public record LogicalSlots(
 
         SlotSettings configured = SlotSettings.of(settings.document());
         Map<String, Decoding> created = new TreeMap<>(local.definitions());
-        created.entrySet()
-                .removeIf(it -> !configured.isOfConsumer(it.getKey(), Optional.of(it.getValue())));
+        created.entrySet().removeIf(it -> !configured.isOfConsumer(it.getKey(), it.getValue()));
         Set<String> synced =
                 settings.managesFailoverSlots() || local.synchronizes()
                         ? local.failover()

@@ -31,8 +31,6 @@ import java.util.Optional;
  * @param id identifies its data directory; empty for Patroni and for older releases
  * @param term the newest term that it knows, unless the leader's key has that term
  * @param defects what its host lacks; empty for Patroni and for older releases, which do not check
- * @param consumerSlots the positions of consumers' physical slots: all of them on the leader, and
- *     on a replica those that are being read
  */
 public record Member(
         String name,
@@ -55,15 +53,13 @@ public record Member(
         Optional<String> id,
         Optional<Term> term,
         Placement placement,
-        Optional<List<HostDefect>> defects,
-        Map<String, Lsn> consumerSlots) {
+        Optional<List<HostDefect>> defects) {
     public Member {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(tags, "tags");
         pendingRestart =
                 java.util.Collections.unmodifiableMap(
                         new java.util.LinkedHashMap<>(pendingRestart));
-        consumerSlots = Map.copyOf(consumerSlots);
     }
 
     /** A member of which nothing but the name is known. */
@@ -99,8 +95,7 @@ public record Member(
                 Optional.empty(),
                 Optional.empty(),
                 Placement.NONE,
-                Optional.empty(),
-                Map.of());
+                Optional.empty());
     }
 
     /**
@@ -130,8 +125,7 @@ public record Member(
                 Optional.empty(),
                 Optional.empty(),
                 Placement.NONE,
-                Optional.empty(),
-                Map.of());
+                Optional.empty());
     }
 
     /** Whether nothing usable was published: a lease without a record. */

@@ -23,11 +23,6 @@ public enum Role {
         return text;
     }
 
-    /** Whether a member with this role is the leader of its cluster. */
-    public boolean leads() {
-        return this == PRIMARY || this == STANDBY_LEADER;
-    }
-
     /** The word given to callbacks. */
     public String callbackText() {
         return this == PROMOTED ? PRIMARY.text : text;

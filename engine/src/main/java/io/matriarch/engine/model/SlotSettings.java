@@ -168,15 +168,13 @@ public record SlotSettings(
     }
 
     /**
-     * Whether a slot of the primary survives like a permanent one, although no entry describes it.
-     * That includes a slot whose entry has been changed.
-     *
-     * @param decoding empty for a physical slot
+     * Whether a logical slot of the primary survives like a permanent one, although no entry
+     * describes it. That includes a slot whose entry has been changed.
      */
-    public boolean isOfConsumer(String name, Optional<Decoding> decoding) {
+    public boolean isOfConsumer(String name, Decoding decoding) {
         return permanent.containsKey(name)
-                ? !permanent.get(name).decoding().equals(decoding)
-                : !isOfTableCopy(name) && !ignores(name, decoding);
+                ? !permanent.get(name).decoding().equals(Optional.of(decoding))
+                : !isOfTableCopy(name) && !ignores(name, Optional.of(decoding));
     }
 
     /**

@@ -46,12 +46,6 @@ public record SlotFacts(
         return primaryBranch.map(Branch::timeline).orElse(0);
     }
 
-    public List<String> activePhysicalSlots() {
-        return slots.keySet().stream()
-                .filter(name -> slots.get(name).active() && slots.get(name).decoding().isEmpty())
-                .toList();
-    }
-
     /** False while the DCS has lost {@code /status}, which then says nothing about any slot. */
     boolean hasStatus() {
         return !view.status().optime().isZero() || !view.status().slots().isEmpty();

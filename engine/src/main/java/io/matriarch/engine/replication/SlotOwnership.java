@@ -5,10 +5,11 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.SlotSettings;
+import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.replication.WantedSlots.Wanted;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** For one plan: which slots this member has claimed, and which of them it no longer needs. */
@@ -54,43 +55,14 @@ final class SlotOwnership {
                                 }
                             });
         }
-        facts.slots().forEach(this::leaveToConsumer);
-        wanted.forEach(this::claim);
-    }
-
-    /** A physical copy stops being one when a consumer reads it. */
-    private void leaveToConsumer(String name, ReplicationSlot slot) {
-        if (slot.decoding().isPresent()
-                || view.isDaemonSlot(name)
-                || claims.get(name) == SlotClaim.CONFIGURED) {
-            return;
-        }
-        if (slot.active()) {
-            claims.remove(name);
-        }
-        if (facts.role().leads()) {
-            claims.putIfAbsent(name, SlotClaim.ORIGINAL);
-        }
-    }
-
-    private void claim(String name, Wanted goal) {
-        if (!goal.ofConsumer()) {
-            claims.put(name, SlotClaim.CONFIGURED);
-        } else if (goal.decoding().isPresent()) {
-            claims.put(
-                    name,
-                    configured.permanent().containsKey(name)
-                            ? SlotClaim.CONFIGURED
-                            : SlotClaim.REPLICATED);
-        } else if (!facts.role().leads()
-                && (!facts.slots().containsKey(name) || claims.get(name) == SlotClaim.ORIGINAL)) {
-            claims.put(name, SlotClaim.REPLICATED);
-        }
-    }
-
-    /** False for a wanted copy whose name belongs to a consumer's own slot on this member. */
-    boolean mayChange(String name) {
-        return claims.getOrDefault(name, SlotClaim.ORIGINAL) != SlotClaim.ORIGINAL;
+        wanted.forEach(
+                (name, goal) ->
+                        claims.put(
+                                name,
+                                goal.decoding().isEmpty()
+                                                || configured.permanent().containsKey(name)
+                                        ? SlotClaim.CONFIGURED
+                                        : SlotClaim.REPLICATED));
     }
 
     /** The local slots count too, because {@code /status} can be missing, or be Patroni's. */
@@ -109,9 +81,7 @@ final class SlotOwnership {
         boolean needed =
                 slot.decoding().isPresent()
                         ? mayLeadAgain()
-                        : (slot.restart().isZero() && facts.listed().contains(name))
-                                || (claims.get(name) == SlotClaim.REPLICATED
-                                        && !knowsLeadersSlots());
+                        : slot.restart().isZero() && facts.listed().contains(name);
         if (needed
                 || name.equals(ArchiveProgress.SLOT)
                 || (facts.settings().pause() && !wanted.containsKey(name))) {
@@ -128,18 +98,16 @@ final class SlotOwnership {
         if (primary) {
             return facts.settings().otherSite().isPresent();
         }
-        return !facts.role().leads() && otherLeader().isEmpty();
+        return !leads(facts.role())
+                && view.leaderMember()
+                        .filter(leader -> !leader.name().equals(facts.me()))
+                        .flatMap(Member::role)
+                        .filter(SlotOwnership::leads)
+                        .isEmpty();
     }
 
-    /** A member key without a WAL position names no slots. */
-    private boolean knowsLeadersSlots() {
-        return otherLeader().flatMap(Member::position).isPresent();
-    }
-
-    private Optional<Member> otherLeader() {
-        return view.leaderMember()
-                .filter(leader -> !facts.role().leads() && !leader.name().equals(facts.me()))
-                .filter(leader -> leader.role().filter(Role::leads).isPresent());
+    private static boolean leads(Role role) {
+        return role == Role.PRIMARY || role == Role.STANDBY_LEADER;
     }
 
     /** PostgreSQL synchronizes no slot while a standby has its own slot with one of the names. */
@@ -159,7 +127,7 @@ final class SlotOwnership {
         if (configured.ignores(name, slot.decoding())) {
             return false;
         }
-        if (slot.decoding().isEmpty() && view.isDaemonSlot(name)) {
+        if (slot.decoding().isEmpty() && (isOfMember(name) || name.equals(StandbyNames.NOBODY))) {
             return true;
         }
         if (!facts.useSlots() || !claims.containsKey(name) || (slot.synced() && !primary)) {
@@ -168,7 +136,11 @@ final class SlotOwnership {
         return switch (claims.get(name)) {
             case CONFIGURED -> true;
             case REPLICATED -> !primary && facts.hasStatus();
-            case ORIGINAL -> false;
         };
+    }
+
+    private boolean isOfMember(String name) {
+        return view.status().retainSlots().contains(name)
+                || view.members().keySet().stream().map(SlotName::of).anyMatch(name::equals);
     }
 }

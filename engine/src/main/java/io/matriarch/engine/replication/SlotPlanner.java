@@ -20,8 +20,8 @@ import java.util.TreeSet;
 
 /**
  * Decides which replication slots are created, advanced, copied and dropped. A member needs those
- * of the other members, the permanent ones, and copies of the slots that consumers have created:
- * see {@link WantedSlots}. An inactive slot is dropped if:
+ * of the other members, the permanent ones, and copies of the logical slots that consumers have
+ * created: see {@link WantedSlots}. An inactive slot is dropped if:
  *
  * <ul>
  *   <li>it has a {@link SlotClaim} and is not needed, or blocks PostgreSQL's slot synchronization
@@ -70,7 +70,7 @@ public final class SlotPlanner {
         obsolete.removeIf(name -> !ownership.isObsolete(name, facts.slots().get(name)));
         obsolete.forEach(this::drop);
         Map<String, Wanted> remaining = new TreeMap<>(wanted);
-        remaining.keySet().removeIf(name -> obsolete.contains(name) || !ownership.mayChange(name));
+        remaining.keySet().removeAll(obsolete);
         remaining.forEach(this::adjust);
         if (primary) {
             reportMissingSlots();

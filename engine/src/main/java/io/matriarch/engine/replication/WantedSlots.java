@@ -23,7 +23,7 @@ public final class WantedSlots {
 
     private WantedSlots(String me, Role role, Settings settings, ClusterView view) {
         this.me = me;
-        this.leader = role.leads();
+        this.leader = role == Role.PRIMARY || role == Role.STANDBY_LEADER;
         this.settings = settings;
         this.view = view;
     }
@@ -32,10 +32,8 @@ public final class WantedSlots {
      * @param decoding of a logical slot; empty = physical
      * @param inUse somebody streams through it here, or will when it is back
      * @param position to which an unused slot is moved; zero = unknown
-     * @param ofConsumer it is a copy of a slot that a consumer has created
      */
-    public record Wanted(
-            Optional<Decoding> decoding, boolean inUse, Lsn position, boolean ofConsumer) {}
+    public record Wanted(Optional<Decoding> decoding, boolean inUse, Lsn position) {}
 
     public static Map<String, Wanted> of(
             String me, Role role, Settings settings, ClusterView view) {
@@ -49,13 +47,8 @@ public final class WantedSlots {
         wanted.ofMembers(nofailover);
         if (!nofailover) {
             wanted.ofAbsentMembers();
-            if (wanted.leader) {
-                wanted.permanent();
-                wanted.readOnReplicas();
-            } else {
-                wanted.ofConsumers(); // The leader's actual slot goes before a changed entry.
-                wanted.permanent();
-            }
+            wanted.ofConsumers(); // The leader's actual slot goes before a changed entry.
+            wanted.permanent();
         }
         return wanted.slots;
     }
@@ -117,38 +110,29 @@ public final class WantedSlots {
                         (name, slot) -> {
                             if (!name.equals(SlotName.of(me)) && slot.belongsTo(standbyCluster)) {
                                 slots.putIfAbsent(
-                                        name,
-                                        new Wanted(
-                                                slot.decoding(), leader, published(name), false));
+                                        name, new Wanted(slot.decoding(), leader, published(name)));
                             }
                         });
     }
 
     /** A standby copies the slots that consumers have created. The leader never creates them. */
     private void ofConsumers() {
-        view.status()
-                .logicalSlots()
-                .consumers()
-                .forEach((name, decoding) -> copy(name, Optional.of(decoding), published(name)));
-        view.leaderMember().filter(member -> !member.name().equals(me)).ifPresent(this::copyFrom);
-    }
-
-    /** A consumer may stay with a former leader. The new leader's copy must not retain WAL then. */
-    private void readOnReplicas() {
-        view.members().values().stream()
-                .filter(member -> !member.name().equals(me))
-                .forEach(this::copyFrom);
-    }
-
-    private void copyFrom(Member member) {
-        member.consumerSlots().forEach((name, position) -> copy(name, Optional.empty(), position));
-    }
-
-    private void copy(String name, Optional<Decoding> decoding, Lsn position) {
-        slots.putIfAbsent(name, new Wanted(decoding, false, position, true));
+        if (!leader) {
+            view.status()
+                    .logicalSlots()
+                    .consumers()
+                    .forEach(
+                            (name, decoding) ->
+                                    slots.putIfAbsent(
+                                            name,
+                                            new Wanted(
+                                                    Optional.of(decoding),
+                                                    false,
+                                                    published(name))));
+        }
     }
 
     private static Wanted physical(boolean inUse, Lsn position) {
-        return new Wanted(Optional.empty(), inUse, position, false);
+        return new Wanted(Optional.empty(), inUse, position);
     }
 }

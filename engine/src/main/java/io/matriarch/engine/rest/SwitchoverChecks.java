@@ -17,12 +17,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The checks that a requested switchover or failover passes before it is written into the store,
  * and the words that tell how it ended. Pure: whoever calls asks the members themselves.
  */
 public final class SwitchoverChecks {
+    private static final Set<Role> LEADER_ROLES = Set.of(Role.PRIMARY, Role.STANDBY_LEADER);
+
     private final SwitchoverRequest request;
     private final ClusterView view;
     private final Settings settings;
@@ -227,7 +230,9 @@ public final class SwitchoverChecks {
                     .filter(
                             leader ->
                                     leader.isRunning()
-                                            && leader.role().filter(Role::leads).isPresent())
+                                            && leader.role()
+                                                    .filter(LEADER_ROLES::contains)
+                                                    .isPresent())
                     .map(leader -> new Reply(200, moved(leader)));
         }
         // While nobody holds the lease the last word is not spoken, whatever became of the request.

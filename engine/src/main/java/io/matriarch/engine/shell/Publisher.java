@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,8 +141,6 @@ final class Publisher {
                 m.id(),
                 m.term(),
                 m.placement(),
-                m.defects(),
-                m.consumerSlots().keySet().stream()
-                        .collect(Collectors.toMap(name -> name, name -> Lsn.ZERO)));
+                m.defects());
     }
 }

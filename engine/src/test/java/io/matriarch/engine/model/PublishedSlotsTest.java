@@ -14,7 +14,7 @@ class PublishedSlotsTest {
     private static final Set<String> CDC = Set.of("cdc");
     private static final Decoding SHOP = new Decoding("shop", "pgoutput");
     private static final SlotStatus WITH_CDC =
-            new SlotStatus(CDC, CDC, List.of(), Map.of("cdc", SHOP), false, Map.of());
+            new SlotStatus(CDC, CDC, List.of(), Map.of("cdc", SHOP), false);
     private static final LogicalSlots PUBLISHED =
             new LogicalSlots(1, CDC, CDC, Set.of(), Map.of("cdc", SHOP), Set.of());
     private static final Settings MANAGED =
@@ -36,15 +36,14 @@ class PublishedSlotsTest {
                                                 "cdc",
                                                 Map.of("database", "shop", "plugin", "pgoutput"))))
                         .settings();
-        SlotStatus local =
-                new SlotStatus(CDC, Set.of(), List.of(), Map.of("cdc", SHOP), false, Map.of());
+        SlotStatus local = new SlotStatus(CDC, Set.of(), List.of(), Map.of("cdc", SHOP), false);
         LogicalSlots published = LogicalSlots.NONE.next(1, local, settings);
         assertThat(published.required()).isEqualTo(CDC);
         assertThat(published.consumers()).isEmpty();
         assertThat(published.next(1, SlotStatus.NONE, settings)).isEqualTo(LogicalSlots.NONE);
 
         Map<String, Decoding> earlier = Map.of("cdc", new Decoding("shop", "wal2json"));
-        SlotStatus kept = new SlotStatus(CDC, Set.of(), List.of(), earlier, false, Map.of());
+        SlotStatus kept = new SlotStatus(CDC, Set.of(), List.of(), earlier, false);
         assertThat(published.next(1, kept, settings).consumers())
                 .as("a slot that differs from its entry")
                 .isEqualTo(earlier);
@@ -67,7 +66,7 @@ class PublishedSlotsTest {
         LogicalSlots published =
                 LogicalSlots.NONE.next(
                         1,
-                        new SlotStatus(slots.keySet(), Set.of(), List.of(), slots, false, Map.of()),
+                        new SlotStatus(slots.keySet(), Set.of(), List.of(), slots, false),
                         settings);
         assertThat(published.required()).isEqualTo(CDC);
         assertThat(published.consumers()).isEqualTo(Map.of("cdc", SHOP));
@@ -79,7 +78,7 @@ class PublishedSlotsTest {
     @Test
     void aPromotionDoesNotHideThatASlotWasInvalidated() {
         SlotStatus local =
-                new SlotStatus(Set.of(), Set.of(), List.of(), Map.of("cdc", SHOP), false, Map.of());
+                new SlotStatus(Set.of(), Set.of(), List.of(), Map.of("cdc", SHOP), false);
         LogicalSlots published = LogicalSlots.NONE.next(1, local, Settings.defaults());
         assertThat(published.required()).isEmpty();
         assertThat(published.mayCreate("cdc")).isFalse();

@@ -34,7 +34,6 @@ class SlotPlannerTest {
             new SlotAction.CheckReplacement("orders", SHOP);
     private static final SlotAction CREATE = new SlotAction.CreateLogical("orders", SHOP);
     private static final Lsn CONFIRMED = new Lsn(100);
-    private static final Lsn LATER = new Lsn(200);
 
     private final Map<String, Object> document =
             new HashMap<>(Map.of("member_slots_ttl", 0, "slots", Map.of("orders", DEFINITION)));
@@ -149,89 +148,21 @@ class SlotPlannerTest {
     @Test
     void aPhysicalSlotIsDroppedOnlyWithAClaim() {
         document.remove("slots");
-        ReplicationSlot physical = physical(false);
+        ReplicationSlot physical =
+                new ReplicationSlot(
+                        Optional.empty(),
+                        false,
+                        CONFIRMED,
+                        Lsn.ZERO,
+                        false,
+                        OptionalLong.empty(),
+                        false,
+                        false,
+                        false);
         slots.putAll(Map.of("receivewal", physical, "removed_member", physical));
         memory = memory.withSaved(Map.of("removed_member", SlotClaim.CONFIGURED));
         assertThat(onPrimary(1)).containsExactly(new SlotAction.Drop("removed_member"));
         assertThat(onStandby().actions()).as("a consumer has taken the name").isEmpty();
-    }
-
-    @Test
-    void aStandbyCopiesAConsumersPhysicalSlotUntilTheLeaderHasDroppedIt() {
-        document.remove("slots");
-        published.put("a", CONFIRMED);
-        publishPhysical("a", Role.PRIMARY, Map.of("wal", LATER));
-        assertThat(onStandby().actions())
-                .containsExactly(new SlotAction.CreatePhysical("wal", true));
-        slots.put("wal", physical(false));
-        assertThat(onStandby().actions()).containsExactly(new SlotAction.Advance("wal", LATER));
-
-        members.clear();
-        assertThat(onStandby().actions()).as("the leader is lost").isEmpty();
-        members.put("a", member("a", Role.PRIMARY, Optional.of("id")));
-        assertThat(onStandby().actions()).as("the leader cannot query its server").isEmpty();
-        publishPhysical("a", Role.PRIMARY, Map.of());
-        assertThat(onStandby().actions()).containsExactly(new SlotAction.Drop("wal"));
-    }
-
-    @Test
-    void aPhysicalSlotThatAConsumerUsesOnAStandbyIsNoCopy() {
-        document.remove("slots");
-        published.put("a", CONFIRMED);
-        publishPhysical("a", Role.PRIMARY, Map.of("created", LATER, "read", LATER));
-        memory = memory.withSaved(Map.of("read", SlotClaim.REPLICATED));
-        slots.putAll(Map.of("created", physical(false), "read", physical(true)));
-        onStandby();
-        slots.put("read", physical(false));
-        assertThat(onStandby().actions()).isEmpty();
-        publishPhysical("a", Role.PRIMARY, Map.of());
-        assertThat(onStandby().actions()).isEmpty();
-    }
-
-    @Test
-    void aFormerLeadersPhysicalSlotBecomesACopyOnlyIfItsSuccessorHasOne() {
-        document.remove("slots");
-        published.put("a", CONFIRMED);
-        slots.putAll(Map.of("copied", physical(false), "only_here", physical(false)));
-        onPrimary(1);
-        publishPhysical("a", Role.PRIMARY, Map.of("copied", LATER));
-        assertThat(onStandby().actions()).containsExactly(new SlotAction.Advance("copied", LATER));
-    }
-
-    @Test
-    void aLeaderAdvancesOnlyAnUnusedCopyAndOnlyForAConsumerOnAnotherMember() {
-        document.remove("slots");
-        slots.putAll(Map.of("copy", physical(false), "own", physical(false)));
-        memory = memory.withSaved(Map.of("copy", SlotClaim.REPLICATED));
-        assertThat(onPrimary(2)).isEmpty();
-        publishPhysical("b", Role.REPLICA, Map.of("copy", LATER, "own", LATER, "other", LATER));
-        assertThat(onPrimary(2))
-                .filteredOn(action -> !action.name().equals("b"))
-                .containsExactly(new SlotAction.Advance("copy", LATER));
-    }
-
-    @Test
-    void aStandbyCopiesAPhysicalSlotWhoseEntryHasBecomeLogical() {
-        publishPhysical("a", Role.PRIMARY, Map.of("orders", LATER));
-        assertThat(onStandby().actions())
-                .containsExactly(new SlotAction.CreatePhysical("orders", true));
-    }
-
-    private void publishPhysical(String name, Role role, Map<String, Lsn> positions) {
-        members.put(name, member(name, role, Optional.of("id"), Optional.of(LATER), positions));
-    }
-
-    private static ReplicationSlot physical(boolean active) {
-        return new ReplicationSlot(
-                Optional.empty(),
-                active,
-                CONFIRMED,
-                Lsn.ZERO,
-                false,
-                OptionalLong.empty(),
-                false,
-                false,
-                false);
     }
 
     @Test
@@ -362,15 +293,6 @@ class SlotPlannerTest {
 
     /** With Matriarch, a member key has an ID. */
     private static Member member(String name, Role role, Optional<String> id) {
-        return member(name, role, id, Optional.empty(), Map.of());
-    }
-
-    private static Member member(
-            String name,
-            Role role,
-            Optional<String> id,
-            Optional<Lsn> position,
-            Map<String, Lsn> consumerSlots) {
         return new Member(
                 name,
                 Optional.empty(),
@@ -379,7 +301,7 @@ class SlotPlannerTest {
                 Optional.of(role),
                 Optional.empty(),
                 Member.named(name).tags(),
-                position,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -392,8 +314,7 @@ class SlotPlannerTest {
                 id,
                 Optional.empty(),
                 Member.named(name).placement(),
-                Optional.empty(),
-                consumerSlots);
+                Optional.empty());
     }
 
     private void have(String database, boolean active) {

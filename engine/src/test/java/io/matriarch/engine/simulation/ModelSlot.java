@@ -50,7 +50,7 @@ final class ModelSlot {
 
     SlotStatus status() {
         return isUsable() || reportsTemporary && state == State.TEMPORARY
-                ? new SlotStatus(Set.of(NAME), Set.of(NAME), List.of(), Map.of(), false, Map.of())
+                ? new SlotStatus(Set.of(NAME), Set.of(NAME), List.of(), Map.of(), false)
                 : SlotStatus.NONE;
     }
 

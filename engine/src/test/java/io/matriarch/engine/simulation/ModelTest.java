@@ -19,7 +19,6 @@ import io.matriarch.spi.Value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -232,8 +231,7 @@ class ModelTest {
                         Optional.empty(),
                         Optional.empty(),
                         Placement.NONE,
-                        Optional.empty(),
-                        Map.of());
+                        Optional.empty());
         script.peers(from).probe(peer, Duration.ofSeconds(2), answers::add);
         script.pass(3);
         return answers.get(0);

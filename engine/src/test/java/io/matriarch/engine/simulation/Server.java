@@ -527,8 +527,7 @@ final class Server {
     SlotStatus slotStatus() {
         Set<String> usable = new TreeSet<>(slot.status().usable());
         slotFiles.forEach((slotName, file) -> file.plugin().ifPresent(any -> usable.add(slotName)));
-        return new SlotStatus(
-                usable, slot.status().failover(), List.of(), Map.of(), false, Map.of());
+        return new SlotStatus(usable, slot.status().failover(), List.of(), Map.of(), false);
     }
 
     /** When the present phase began, of those that are announced. */

@@ -15,12 +15,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The columns of the status query that are about replication slots. */
+/** The columns of the status query that are about logical slots. */
 final class SlotColumns {
     /**
-     * For each logical slot: whether it is usable, its failover option, its database and its
-     * plugin. A streaming standby that synchronizes slots drops its own failover slots, so they do
-     * not count.
+     * For each slot: whether it is usable, its failover option, its database and its plugin. A
+     * streaming standby that synchronizes slots drops its own failover slots, so they do not count.
      */
     private static final String TEMPLATE =
             """
@@ -30,10 +29,6 @@ final class SlotColumns {
                FROM pg_catalog.pg_get_replication_slots() s
                JOIN pg_catalog.pg_database d ON d.oid = s.datoid
               WHERE NOT s.temporary AND s.confirmed_flush_lsn IS NOT NULL) AS logical_slots,
-            (SELECT pg_catalog.json_object_agg(s.slot_name, s.active)
-               FROM pg_catalog.pg_get_replication_slots() s
-              WHERE NOT s.temporary AND s.slot_type = 'physical'
-                AND s.restart_lsn IS NOT NULL) AS physical_slots,
             %5$s AS synchronizes_slots,
             COALESCE(pg_catalog.current_setting('synchronized_standby_slots', true), '') AS slot_list
             """;
@@ -54,25 +49,22 @@ final class SlotColumns {
     }
 
     static SlotStatus read(ResultSet row) throws SQLException {
-        Map<String, Boolean> physical = new HashMap<>();
-        object(row, "physical_slots")
-                .forEach((name, active) -> physical.put(name, (Boolean) active));
+        String json = row.getString("logical_slots");
+        Map<String, Object> slots = json == null ? Map.of() : Json.object(json);
         Set<String> usable = new HashSet<>();
         Set<String> failover = new HashSet<>();
         Map<String, Decoding> definitions = new HashMap<>();
-        object(row, "logical_slots")
-                .forEach(
-                        (name, value) -> {
-                            List<?> slot = (List<?>) value;
-                            definitions.put(
-                                    name, new Decoding((String) slot.get(2), (String) slot.get(3)));
-                            if (Boolean.TRUE.equals(slot.get(0))) {
-                                usable.add(name);
-                                if (Boolean.TRUE.equals(slot.get(1))) {
-                                    failover.add(name);
-                                }
-                            }
-                        });
+        slots.forEach(
+                (name, value) -> {
+                    List<?> slot = (List<?>) value;
+                    definitions.put(name, new Decoding((String) slot.get(2), (String) slot.get(3)));
+                    if (Boolean.TRUE.equals(slot.get(0))) {
+                        usable.add(name);
+                        if (Boolean.TRUE.equals(slot.get(1))) {
+                            failover.add(name);
+                        }
+                    }
+                });
         return new SlotStatus(
                 usable,
                 failover,
@@ -81,12 +73,6 @@ final class SlotColumns {
                         .filter(name -> !name.isEmpty())
                         .toList(),
                 definitions,
-                row.getBoolean("synchronizes_slots"),
-                physical);
-    }
-
-    private static Map<String, Object> object(ResultSet row, String column) throws SQLException {
-        String json = row.getString(column);
-        return json == null ? Map.of() : Json.object(json);
+                row.getBoolean("synchronizes_slots"));
     }
 }

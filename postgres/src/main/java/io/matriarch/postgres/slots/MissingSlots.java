@@ -85,7 +85,7 @@ public final class MissingSlots {
                         name ->
                                 configured.permanent().containsKey(name)
                                         || configured.isOfConsumer(
-                                                name, slots.get(name).decoding()))
+                                                name, slots.get(name).decoding().orElseThrow()))
                 .toList();
     }
 

@@ -7,7 +7,6 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,23 +56,9 @@ final class SlotClaimFiles {
         return claims;
     }
 
-    /**
-     * Leaves out the slots that do not exist.
-     *
-     * @param active the physical slots that are being read. One without a claim has passed to its
-     *     consumer.
-     */
-    void write(Map<String, SlotClaim> claims, List<String> active) {
+    /** Leaves out the slots that do not exist. */
+    void write(Map<String, SlotClaim> claims) {
         Optional<IOException> failure = Optional.empty();
-        for (String slot : active) {
-            try {
-                if (!claims.containsKey(slot)) {
-                    Files.deleteIfExists(file(slot));
-                }
-            } catch (IOException e) {
-                failure = Optional.of(e);
-            }
-        }
         for (Map.Entry<String, SlotClaim> claim : claims.entrySet()) {
             Path file = file(claim.getKey());
             try {

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -246,8 +245,7 @@ public final class SlotCopies {
                     .get()
                     .files()
                     .writeDirectory(directory().resolve(name), "state", saved.state());
-            new SlotClaimFiles(installation, troubles)
-                    .write(Map.of(name, SlotClaim.REPLICATED), List.of());
+            new SlotClaimFiles(installation, troubles).write(Map.of(name, SlotClaim.REPLICATED));
             log.info("Copied logical replication slot '{}' from the leader", name);
         } catch (IOException e) {
             troubles.tell(SUBJECT, ErrorText.of(e));

@@ -125,7 +125,7 @@ public final class SlotMaintenance {
                     SlotPlanner.plan(memory.withSaved(claims.read(facts.slots().keySet())), facts);
             executor.run(plan.actions(), facts, sql);
             memory = plan.memory();
-            claims.write(memory.claims(), facts.activePhysicalSlots());
+            claims.write(memory.claims());
             overrides.failoverSlots().inUse(plan.hasLogicalSlots());
             fetcher.run(plan.copies(), facts, server);
             new StandbySlotList(installation, tracker, overrides).createMissing(sql);

@@ -168,8 +168,7 @@ class OwnTimelinesTest {
                 term.map(any -> "id"),
                 term,
                 Placement.NONE,
-                Optional.empty(),
-                Map.of());
+                Optional.empty());
     }
 
     private static ClusterView view(

@@ -346,8 +346,7 @@ final class Viewpoint {
                                 published.failover(),
                                 List.of(),
                                 published.consumers(),
-                                true,
-                                Map.of()));
+                                true));
         return new LocalState(
                 LocalState.DataDirectory.PRESENT,
                 "",

@@ -3,17 +3,14 @@ package io.matriarch.engine.decide.rules;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.LogicalSlots;
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Reason;
-import io.matriarch.engine.model.SlotSettings;
-import io.matriarch.engine.port.PostgresStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which slots the next leader needs, and which members lack them. */
+/** Which logical slots the next leader needs, and which members lack them. */
 public final class SlotRules {
     private SlotRules() {}
 
@@ -32,25 +29,6 @@ public final class SlotRules {
                 .filter(status -> !status.inRecovery())
                 .map(status -> published.next(status.timeline(), status.logical(), s.settings()))
                 .orElse(published);
-    }
-
-    /** The value of {@link Member#consumerSlots} for this member. */
-    static Map<String, Lsn> physical(Situation s, PostgresStatus status) {
-        Map<String, Lsn> positions = new HashMap<>();
-        status.logical()
-                .physical()
-                .forEach(
-                        (name, active) -> {
-                            if ((active || s.local().role().leads()) && isOfConsumer(s, name)) {
-                                positions.put(name, status.slots().getOrDefault(name, Lsn.ZERO));
-                            }
-                        });
-        return positions;
-    }
-
-    private static boolean isOfConsumer(Situation s, String slot) {
-        return !s.cluster().isDaemonSlot(slot)
-                && SlotSettings.of(s.settings().document()).isOfConsumer(slot, Optional.empty());
     }
 
     static Optional<Set<String>> usable(Situation s) {

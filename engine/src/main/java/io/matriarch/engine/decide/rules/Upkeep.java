@@ -10,7 +10,6 @@ import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresStatus;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -109,8 +108,7 @@ public final class Upkeep {
                 Optional.of(s.memory().terms().memberId()),
                 s.term().filter(term -> !isPublishedByLeader(s, term)),
                 s.me().placement(),
-                Optional.of(local.defects()),
-                status.map(it -> SlotRules.physical(s, it)).orElse(Map.of()));
+                Optional.of(local.defects()));
     }
 
     /** Then a change of the term costs one write to the DCS, and not one for each member. */

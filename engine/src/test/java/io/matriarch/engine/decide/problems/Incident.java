@@ -262,8 +262,7 @@ final class Incident {
                         Set.of(),
                         List.of(),
                         Map.of("cdc", new Decoding("shop", "pgoutput")),
-                        false,
-                        Map.of());
+                        false);
         return status(status -> with(with(status, "logical", slots), "serverVersion", 180000));
     }
 

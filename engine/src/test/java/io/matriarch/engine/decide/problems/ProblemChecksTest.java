@@ -569,14 +569,7 @@ class ProblemChecksTest {
                         "resynchronize its consumer"),
                 new Row(
                         onPrimary()
-                                .logical(
-                                        new SlotStatus(
-                                                cdc,
-                                                cdc,
-                                                List.of("gone"),
-                                                Map.of(),
-                                                true,
-                                                Map.of())),
+                                .logical(new SlotStatus(cdc, cdc, List.of("gone"), Map.of(), true)),
                         "warning consumers_stalled",
                         "inactive or far behind: gone",
                         "get the standby streaming"),

@@ -158,8 +158,7 @@ public final class Situations {
                 Optional.empty(),
                 Optional.empty(),
                 Placement.NONE,
-                Optional.empty(),
-                Map.of());
+                Optional.empty());
     }
 
     public static LocalState running(boolean recovery, int timeline, long position) {
@@ -631,8 +630,7 @@ public final class Situations {
                         m.id(),
                         m.term(),
                         Placement.NONE,
-                        Optional.empty(),
-                        Map.of()));
+                        Optional.empty()));
         return this;
     }
 
@@ -673,8 +671,7 @@ public final class Situations {
                         m.id(),
                         m.term(),
                         Placement.NONE,
-                        Optional.empty(),
-                        Map.of()));
+                        Optional.empty()));
         return this;
     }
 
@@ -1122,8 +1119,7 @@ public final class Situations {
                         memberId,
                         published,
                         Placement.NONE,
-                        Optional.empty(),
-                        Map.of()));
+                        Optional.empty()));
         return this;
     }
 
@@ -1153,8 +1149,7 @@ public final class Situations {
                         m.id(),
                         m.term(),
                         m.placement(),
-                        Optional.of(List.of(defects)),
-                        Map.of()));
+                        Optional.of(List.of(defects))));
         return this;
     }
 
