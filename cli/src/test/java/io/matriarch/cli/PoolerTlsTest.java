@@ -46,6 +46,7 @@ class PoolerTlsTest {
         assertThat(run(admin + " --ca-file /other.crt").out()).contains("ca_file = /other.crt\n");
         assertThat(run("generate pgbouncer --no-tls").out())
                 .contains("server_tls_sslmode = prefer");
+        assertThat(run("generate pgpool --no-tls --ca-file /other.crt").code()).isEqualTo(2);
     }
 
     @Test

@@ -25,7 +25,12 @@ final class CheckTlsOptions {
                     "Verify the members with this CA file on the program's host. For haproxy, keepalived and --part callback, that is their REST API (default: ctl.cacert, or else restapi.cafile). For pgbouncer and pgpool, it is PostgreSQL (default: the replication role's sslrootcert, or the CA of a generated cluster).")
     private Optional<String> file = Optional.empty();
 
-    void check(Routing routing, Part part, CommandLine command) {
+    void check(Routing routing, Part part, boolean noTls, CommandLine command) {
+        if (file.isPresent() && noTls && routing == Routing.PGPOOL) {
+            throw new ParameterException(
+                    command,
+                    "--ca-file cannot be used with --no-tls for pgpool, which then connects to PostgreSQL without TLS");
+        }
         boolean applies = part == Part.CALLBACK || part == Part.CONFIG && routing != Routing.NGINX;
         if (file.isPresent() && !applies) {
             String parts = routing == Routing.NGINX ? "callback" : "config or callback";

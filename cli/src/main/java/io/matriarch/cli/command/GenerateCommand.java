@@ -183,7 +183,7 @@ final class GenerateCommand extends CtlCommand {
                             throw wrong(objection);
                         });
         tls.check(part, spec.commandLine());
-        checks.check(routing, part, spec.commandLine());
+        checks.check(routing, part, tls.isDeclined(), spec.commandLine());
         String text =
                 switch (part) {
                     case CONFIG -> config(routing);

@@ -32,6 +32,10 @@ final class PoolerTlsOptions {
                     "For pgbouncer and pgpool: offer no TLS, so that the clients' queries and results are not encrypted.")
     private boolean declined;
 
+    boolean isDeclined() {
+        return declined;
+    }
+
     void check(Part part, CommandLine command) {
         if (declined && (file.isPresent() || part != Part.CONFIG)) {
             throw new ParameterException(
