@@ -18,11 +18,15 @@ import java.util.stream.Collectors;
  * to a test copy that was promoted with the cluster's archive_command.
  *
  * @param data the recovered data, with the history file of the followed timeline
- * @param backupTimeline 1 if it is unknown
+ * @param backup a position that the cluster had reached with the backup
  * @param followed the timeline that the recovery has followed
  */
 public record OtherBranches(
-        Segments segments, Histories histories, Path data, int backupTimeline, int followed) {
+        Segments segments,
+        Histories histories,
+        Path data,
+        WalDirectory.Position backup,
+        int followed) {
     /** Tells whether the archive has a WAL segment. */
     public interface Segments {
         boolean has(String name) throws IOException;
@@ -87,7 +91,7 @@ public record OtherBranches(
         }
         List<Integer> path = new ArrayList<>(history.stream().map(HistoryLine::timeline).toList());
         path.add(followed);
-        int own = backupTimeline;
+        int own = backup.timeline();
         for (int i = 0; i < history.size(); i++) {
             own = history.get(i).isRestore() ? Math.max(own, path.get(i + 1)) : own;
         }
@@ -101,8 +105,9 @@ public record OtherBranches(
         for (int number = path.getFirst() + 1; number < followed; number++) {
             if (!path.contains(number)) {
                 String text = histories.read(number).orElse("");
-                Lsn begin = new WalDirectory.Timeline(number, HistoryFile.parse(text)).begin();
-                forks.add(new Fork(number, begin, begin.bytes(), number < own));
+                var other = new WalDirectory.Timeline(number, HistoryFile.parse(text));
+                boolean settled = number < own || !other.includes(backup);
+                forks.add(new Fork(number, other.begin(), other.begin().bytes(), settled));
             }
         }
         return forks;

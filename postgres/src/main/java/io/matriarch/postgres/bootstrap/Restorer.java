@@ -61,10 +61,10 @@ final class Restorer {
                 installation.get().files().write(directory.path().resolve("recovery.signal"), "");
             }
             lifecycle.report(ServerLifecycle.Event.BOOTSTRAP_RECOVERY_BEGUN);
-            int backupTimeline = timeline();
+            WalDirectory.Position backup = checkpoint();
             server.recover(archive, cancellation);
             if (archive.isPresent()) {
-                requireOwnTimeline(archive.get(), backupTimeline, cancellation);
+                requireOwnTimeline(archive.get(), backup, cancellation);
             }
         }
         SingleUserSession session = new SingleUserSession(installation, tracker);
@@ -81,12 +81,12 @@ final class Restorer {
 
     /** Fails if the recovery may have followed a test copy, unless its timeline was chosen. */
     private void requireOwnTimeline(
-            Recovery recovery, int backupTimeline, Cancellation cancellation)
+            Recovery recovery, WalDirectory.Position backup, Cancellation cancellation)
             throws IOException, BootstrapFailure {
         Path data = installation.get().dataPath();
-        List<HistoryLine> history = WalDirectory.timeline(data, timeline()).history();
+        List<HistoryLine> history = WalDirectory.timeline(data, checkpoint().timeline()).history();
         if (recovery.parameters().containsKey(RestoreSettings.TIMELINE)
-                || history.getLast().timeline() <= backupTimeline) {
+                || history.getLast().timeline() <= backup.timeline()) {
             return;
         }
 
@@ -97,7 +97,7 @@ final class Restorer {
                         name -> archive.has(command, name, cancellation),
                         timeline -> archive.history(command, timeline, cancellation),
                         data,
-                        backupTimeline,
+                        backup,
                         history.getLast().timeline());
         Set<Integer> others =
                 branches.unsettled(
@@ -110,10 +110,10 @@ final class Restorer {
         }
     }
 
-    private int timeline() throws IOException {
+    private WalDirectory.Position checkpoint() throws IOException {
         return ControlFile.head(installation.get())
-                .orElseThrow(() -> new IOException("could not read pg_control of the backup"))
-                .timeline();
+                .map(head -> new WalDirectory.Position(head.timeline(), head.checkpoint()))
+                .orElseThrow(() -> new IOException("could not read pg_control of the backup"));
     }
 
     private boolean shutDown() {

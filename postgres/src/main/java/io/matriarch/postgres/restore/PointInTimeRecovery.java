@@ -202,7 +202,8 @@ record PointInTimeRecovery(
                 name -> archive().absence(server.data(), name).isEmpty(),
                 timeline -> tool.history(backup, timeline),
                 server.data(),
-                backup.map(Backup::timeline).orElse(1),
+                backup.map(it -> new WalDirectory.Position(it.timeline(), it.end()))
+                        .orElse(new WalDirectory.Position(1, Lsn.ZERO)),
                 copy.timeline());
     }
 
