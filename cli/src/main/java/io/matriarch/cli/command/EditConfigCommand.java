@@ -103,7 +103,7 @@ final class EditConfigCommand extends CtlCommand {
                     && OtherSite.of(after).isEmpty()) {
                 ClusterRoleFlow.checkPromotion(picture, console());
             }
-            if (OtherSite.of(before).isEmpty() && OtherSite.of(after).isPresent()) {
+            if (ConfigChange.demotes(before, after)) {
                 ClusterRoleFlow.checkDemotion(picture);
             }
             if (!Objects.equals(before.get(POSTGRESQL), after.get(POSTGRESQL))) {

@@ -9,7 +9,6 @@ import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.ConfigMask;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
@@ -219,18 +218,20 @@ final class ClusterEndpoints {
     }
 
     /**
-     * What no member could keep is refused always; a demotion that loses logical slots, unusable
-     * timing and parameters, unless somebody insists. A document that is unusable already may be
-     * changed in any way: the change may be the way out.
+     * A document that no member could apply is always refused. Without {@code force}, so are a
+     * demotion that loses logical slots, and invalid timing settings and parameters. The settings
+     * and parameters are not checked while the stored document is unusable, so that the operator
+     * can repair it.
      */
     private Optional<Response> refusal(
             ClusterView view,
             Map<String, Object> before,
             Map<String, Object> after,
             boolean forced) {
-        Optional<String> refusal =
-                ConfigChange.refusal(before, after)
-                        .or(() -> forced ? Optional.empty() : demotionRefusal(view, before, after));
+        Optional<String> refusal = ConfigChange.refusal(before, after);
+        if (refusal.isEmpty() && !forced && ConfigChange.demotes(before, after)) {
+            refusal = view.status().logicalSlots().demotionRefusal();
+        }
         if (refusal.isPresent() || forced || ConfigChange.unusable(before).isPresent()) {
             return refusal.map(text -> problems(List.of(text)));
         }
@@ -239,14 +240,6 @@ final class ClusterEndpoints {
                         .map(List::of)
                         .orElseGet(() -> parameters.problems(before, after));
         return problems.isEmpty() ? Optional.empty() : Optional.of(problems(problems));
-    }
-
-    private static Optional<String> demotionRefusal(
-            ClusterView view, Map<String, Object> before, Map<String, Object> after) {
-        return view.status()
-                .logicalSlots()
-                .demotionRefusal()
-                .filter(any -> OtherSite.of(before).isEmpty() && OtherSite.of(after).isPresent());
     }
 
     private static Response problems(List<String> sentences) {

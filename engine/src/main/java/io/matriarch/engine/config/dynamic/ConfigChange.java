@@ -3,6 +3,7 @@ package io.matriarch.engine.config.dynamic;
 import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.model.OtherSite;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,11 @@ public final class ConfigChange {
                                         .map(ConfigChange::unwritable))
                 .or(() -> masked(before, after))
                 .or(() -> unstorable(after));
+    }
+
+    /** Whether the change makes a primary cluster a standby cluster. */
+    public static boolean demotes(Map<String, Object> before, Map<String, Object> after) {
+        return OtherSite.of(before).isEmpty() && OtherSite.of(after).isPresent();
     }
 
     private static Optional<String> masked(Map<String, Object> before, Map<String, Object> after) {
