@@ -164,7 +164,7 @@ final class GenerateCommand extends CtlCommand {
 
     @Mixin private PoolerTlsOptions tls;
 
-    @Mixin private CheckTlsOptions checks;
+    @Mixin private CaFileOption ca;
 
     @Spec private CommandSpec spec;
 
@@ -183,7 +183,7 @@ final class GenerateCommand extends CtlCommand {
                             throw wrong(objection);
                         });
         tls.check(part, spec.commandLine());
-        checks.check(routing, part, tls.isDeclined(), spec.commandLine());
+        ca.check(routing, part, tls.isDeclined(), spec.commandLine());
         String text =
                 switch (part) {
                     case CONFIG -> config(routing);
@@ -262,7 +262,7 @@ final class GenerateCommand extends CtlCommand {
     }
 
     private Optional<String> serverCa() {
-        return checks.serverCa(clusterConfig(), surroundings().sessions().file(options()));
+        return ca.serverCa(clusterConfig(), surroundings().sessions().file(options()));
     }
 
     /** Empty if the configuration is that of another cluster. */
@@ -295,7 +295,7 @@ final class GenerateCommand extends CtlCommand {
     }
 
     private Optional<String> caFile(RoutedCluster all) {
-        return checks.caFile(
+        return ca.caFile(
                 all.members(),
                 surroundings().sessions().ctl(options(), Optional.ofNullable(cluster)));
     }

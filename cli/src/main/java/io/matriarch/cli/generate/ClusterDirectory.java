@@ -335,4 +335,14 @@ public final class ClusterDirectory {
                 "Could not %s in \"%s\": %s".formatted(action, directory, ErrorText.of(cause)),
                 cause);
     }
+
+    /** The CA's certificate, if the file is the {@code matriarchctl.yml} of such a directory. */
+    public static Optional<Path> caBeside(Path ctlConfig) {
+        boolean generated =
+                ctlConfig.endsWith(CTL_CONFIG)
+                        && Files.exists(ctlConfig.resolveSibling(ClusterSpecFile.NAME));
+        return generated
+                ? Optional.of(ctlConfig.resolveSibling(ClusterConfigs.CA_CERTIFICATE))
+                : Optional.empty();
+    }
 }

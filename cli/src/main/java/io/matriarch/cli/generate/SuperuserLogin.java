@@ -1,7 +1,6 @@
 package io.matriarch.cli.generate;
 
 import io.matriarch.engine.config.Credentials;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -14,15 +13,8 @@ public final class SuperuserLogin {
     private SuperuserLogin() {}
 
     /** Empty unless the file is the {@code matriarchctl.yml} beside a {@code cluster.yml}. */
-    public static Optional<Path> caFile(Path ctlConfig) {
-        return Optional.of(ctlConfig.resolveSibling(ClusterConfigs.CA_CERTIFICATE))
-                .filter(any -> ctlConfig.endsWith(ClusterDirectory.CTL_CONFIG))
-                .filter(any -> Files.exists(ctlConfig.resolveSibling(ClusterSpecFile.NAME)));
-    }
-
-    /** Empty where {@link #caFile} is. */
     public static Optional<Credentials> of(Path ctlConfig) {
-        return caFile(ctlConfig).map(ca -> login(ctlConfig, ca.toString()));
+        return ClusterDirectory.caBeside(ctlConfig).map(ca -> login(ctlConfig, ca.toString()));
     }
 
     private static Credentials login(Path ctlConfig, String ca) {

@@ -67,7 +67,7 @@ public record OtherBranches(
     }
 
     /** Why the recovered data is refused. */
-    public String doubt(Set<Integer> others) {
+    public String refusal(Set<Integer> others) {
         return "timeline %d can belong to a test copy, because other timelines in the archive have WAL that it does not contain: %s"
                 .formatted(followed, list(others));
     }

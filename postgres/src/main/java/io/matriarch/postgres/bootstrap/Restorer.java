@@ -105,7 +105,7 @@ final class Restorer {
                                 .filter(any -> RestoreSettings.hasTarget(recovery)));
         if (!others.isEmpty()) {
             throw new BootstrapFailure(
-                    branches.doubt(others)
+                    branches.refusal(others)
                             + "; set recovery_target_timeline to the number of the cluster's own timeline");
         }
     }

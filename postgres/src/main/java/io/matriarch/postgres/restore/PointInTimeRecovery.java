@@ -187,7 +187,7 @@ record PointInTimeRecovery(
         Set<Integer> others = branches.unsettled(copy.get().position().filter(any -> !toEnd));
         if (!others.isEmpty()) {
             throw new IOException(
-                    branches.doubt(others)
+                    branches.refusal(others)
                             + ". Restore each with --timeline and without --promote, check its data, and promote the cluster's own");
         }
     }

@@ -1,11 +1,11 @@
 package io.matriarch.cli.command;
 
 import io.matriarch.cli.client.RoutedMember;
+import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.Comments;
 import io.matriarch.cli.generate.Part;
 import io.matriarch.cli.generate.PoolerCertificate;
 import io.matriarch.cli.generate.Routing;
-import io.matriarch.cli.generate.SuperuserLogin;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.config.CtlConfig;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** Chooses the CA with which generated health checks and poolers verify the members. */
-final class CheckTlsOptions {
+final class CaFileOption {
     @Option(
             names = "--ca-file",
             paramLabel = "FILE",
@@ -51,9 +51,9 @@ final class CheckTlsOptions {
                         () ->
                                 configFile
                                         .filter(any -> !config.isEmpty())
-                                        .flatMap(SuperuserLogin::caFile)
+                                        .flatMap(ClusterDirectory::caBeside)
                                         .map(path -> path.toAbsolutePath().toString()))
-                .map(CheckTlsOptions::checked);
+                .map(CaFileOption::requirePlainPath);
     }
 
     /**
@@ -71,10 +71,10 @@ final class CheckTlsOptions {
             throw new CtlError(
                     "Cannot generate health checks without the CA of the members' certificates; name it with --ca-file, or put --insecure before \"generate\" for checks that verify no certificate");
         }
-        return path.map(CheckTlsOptions::checked);
+        return path.map(CaFileOption::requirePlainPath);
     }
 
-    private static String checked(String path) {
+    private static String requirePlainPath(String path) {
         if (!path.matches("/[\\w./+@=,-]+")) {
             throw new CtlError(
                     "Cannot use CA file %s in a generated file; give --ca-file an absolute path without spaces or special characters"
