@@ -50,6 +50,12 @@ class PoolerTlsTest {
     }
 
     @Test
+    void pgpoolWithoutTlsNeedsNoUsableCaPath() throws IOException {
+        Path config = Files.move(cluster(), directory.resolve("it's")).resolve("matriarchctl.yml");
+        assertThat(run("-c " + config + " generate pgpool --no-tls").code()).isZero();
+    }
+
+    @Test
     void pgpoolAcceptsTcpOnlyWithTls() throws IOException {
         String command = "generate pgpool --tls-cert /a.pem";
         CtlRun.Result alone = run(command);

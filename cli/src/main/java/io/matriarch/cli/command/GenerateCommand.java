@@ -304,9 +304,9 @@ final class GenerateCommand extends CtlCommand {
         if (user != null) {
             throw wrong("--user applies to pgpool only with --part accounts");
         }
-        PgpoolFile file =
-                new PgpoolFile(
-                        name(), ports(PGPOOL).writes(), certificate(Routing.PGPOOL), serverCa());
+        Optional<PoolerCertificate> certificate = certificate(Routing.PGPOOL);
+        Optional<String> serverCa = certificate.flatMap(any -> serverCa());
+        PgpoolFile file = new PgpoolFile(name(), ports(PGPOOL).writes(), certificate, serverCa);
         file.writeRules(Optional.ofNullable(output), force)
                 .ifPresent(
                         rules ->

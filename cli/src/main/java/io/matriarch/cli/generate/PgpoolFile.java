@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param cluster its name
  * @param port where clients connect to
  * @param certificate with which it offers TLS to clients
- * @param serverCa with which it verifies PostgreSQL, if it has a certificate
+ * @param serverCa with which it verifies PostgreSQL; empty without a certificate
  */
 public record PgpoolFile(
         String cluster,
@@ -103,8 +103,8 @@ public record PgpoolFile(
     }
 
     public String text() {
-        String server = serverCa.map(VERIFIED::formatted).orElse("");
         return TEXT.formatted(Comments.word(cluster), port)
-                + certificate.map(it -> TLS.formatted(it.file(), it.keyFile()) + server).orElse("");
+                + certificate.map(it -> TLS.formatted(it.file(), it.keyFile())).orElse("")
+                + serverCa.map(VERIFIED::formatted).orElse("");
     }
 }
