@@ -82,6 +82,7 @@ class ApplyVirtualIpTest {
             avoidsAHostWithoutKeepalived();
             survivesAFrozenService();
             leavesASuspendedPrimaryAndReturns();
+            aPrimaryBesideTheServiceOfRelease040IsStopped();
             leavesAFrozenDaemon();
             leavesAnIsolatedPrimary();
             leavesALostHost();
@@ -253,6 +254,26 @@ class ApplyVirtualIpTest {
         log.isOn(primary);
         writesGoOn();
         assertThat(hosts.sql(primary, "select pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    /** That service would keep the address on a suspended primary. It is known by one file. */
+    private void aPrimaryBesideTheServiceOfRelease040IsStopped() throws Exception {
+        String primary = hosts.primary();
+        String file = "/run/%s/vrrp.pid".formatted(SERVICE);
+        hosts.on(primary, "touch " + file);
+        List<String> others = standbys();
+        for (String standby : others) {
+            hosts.on(standby, "kill -STOP" + DAEMON);
+        }
+        awaitText(() -> hosts.on(primary, "journalctl -u matriarch"), "too old for a suspension");
+        log.isNowhere();
+        hosts.on(primary, "rm " + file);
+        for (String standby : others) {
+            hosts.on(standby, "kill -CONT" + DAEMON);
+        }
+        writesGoOn();
+        awaitStandbys(hosts.primary());
+        log.isOn(hosts.primary());
     }
 
     private void leavesAFrozenDaemon() throws Exception {

@@ -24,6 +24,7 @@ import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.diagnostics.Diagnostics;
 import io.matriarch.postgres.diagnostics.HostDefectMonitor;
+import io.matriarch.postgres.diagnostics.VirtualIpService;
 import io.matriarch.postgres.lifecycle.Deadman;
 import io.matriarch.postgres.lifecycle.Fencing;
 import io.matriarch.postgres.lifecycle.Guardian;
@@ -88,6 +89,7 @@ import io.matriarch.postgres.slots.SlotTroubles;
 import io.matriarch.postgres.upgrade.UpgradeDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -225,6 +227,7 @@ final class PostgresWiring {
                         callbacks,
                         lanes.deadman(),
                         () -> heartbeat.activity().map(Activity::walSenders).orElse(List.of()),
+                        () -> VirtualIpService.ignoresSuspension(Path.of("/")),
                         () -> {
                             heartbeat.abortQuery();
                             wakeLoop.accept("PostgreSQL was suspended, resumed or fenced");

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * Reads what the service {@code matriarch-virtual-ip} reports every second. The files are in
  * memory, so a hung disk does not block this.
  */
-final class VirtualIpService {
+public final class VirtualIpService {
     /** The seconds since the boot, and the error if there is one. */
     private static final Pattern STATUS = Pattern.compile("(\\d{1,18}) (.{0,200})");
 
@@ -27,6 +27,8 @@ final class VirtualIpService {
 
     /** A restart of the service must not change the synchronous standby. */
     private static final Duration GRACE = Duration.ofSeconds(2);
+
+    private static final String DIRECTORY = "run/matriarch-virtual-ip";
 
     private final Path directory;
     private final Path uptime;
@@ -40,9 +42,17 @@ final class VirtualIpService {
      * @param clock monotonic nanoseconds
      */
     VirtualIpService(Path root, LongSupplier clock) {
-        this.directory = root.resolve("run/matriarch-virtual-ip");
+        this.directory = root.resolve(DIRECTORY);
         this.uptime = root.resolve("proc/uptime");
         this.clock = clock;
+    }
+
+    /**
+     * Whether the running service would leave the address on a suspended primary. That is the
+     * service of release 0.4.0, which is the last one to write this file.
+     */
+    public static boolean ignoresSuspension(Path root) {
+        return Files.exists(root.resolve(DIRECTORY).resolve("vrrp.pid"));
     }
 
     /** Empty if this member could take the address, or never needs it. */

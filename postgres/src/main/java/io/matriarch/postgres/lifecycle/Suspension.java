@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,11 +41,13 @@ public final class Suspension {
     private final Callbacks callbacks;
     private final ScheduledExecutorService timer;
     private final Supplier<List<Long>> walSenders;
+    private final BooleanSupplier keepsAddress;
     private final Runnable changed;
     private volatile Duration grace = Duration.ZERO;
 
     /**
      * @param walSenders the PIDs of the physical WAL senders, as last observed
+     * @param keepsAddress a suspended primary would keep the virtual IP address; it is fenced then
      * @param changed runs when the server has been suspended or resumed
      */
     public Suspension(
@@ -55,6 +58,7 @@ public final class Suspension {
             Callbacks callbacks,
             ScheduledExecutorService timer,
             Supplier<List<Long>> walSenders,
+            BooleanSupplier keepsAddress,
             Runnable changed) {
         this.tracker = tracker;
         this.lifecycle = lifecycle;
@@ -63,14 +67,15 @@ public final class Suspension {
         this.callbacks = callbacks;
         this.timer = timer;
         this.walSenders = walSenders;
+        this.keepsAddress = keepsAddress;
         this.changed = changed;
         guardian.whenSuspended(this::suspended);
     }
 
     /** See {@link io.matriarch.engine.port.FencingPort#allowSuspension}. */
     public void allow(Duration next) {
-        grace = next;
-        guardian.allowSuspension(next, walSenders.get());
+        grace = next.isPositive() && keepsAddress.getAsBoolean() ? Duration.ZERO : next;
+        guardian.allowSuspension(grace, walSenders.get());
     }
 
     public boolean isOn() {
@@ -101,6 +106,14 @@ public final class Suspension {
 
     /** See {@link io.matriarch.engine.port.FencingPort#suspend}. */
     public void suspend(Duration limit, Duration budget) {
+        if (keepsAddress.getAsBoolean()) {
+            failed(
+                    isOn() ? StopMode.KILL : StopMode.FAST,
+                    budget,
+                    "the service matriarch-virtual-ip is too old for a suspension; run"
+                            + " \"matriarchctl apply\" to replace it");
+            return;
+        }
         long deadline = System.nanoTime() + budget.toNanos();
         // The last quarter of the budget belongs to the kill.
         long patience = Math.max(budget.toNanos() / 4 * 3, MIN_PATIENCE.toNanos());
