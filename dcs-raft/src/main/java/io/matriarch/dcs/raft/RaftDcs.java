@@ -62,6 +62,7 @@ final class RaftDcs implements Dcs {
     private final Wire wire;
     private final Submission log;
     private final ScopeWatch watch;
+    private final OwnMemberKey ownKey = new OwnMemberKey();
 
     /** What a blind write may find; a wrong guess costs a request. */
     private final Map<EntryKind, Version> seen = new ConcurrentHashMap<>();
@@ -136,6 +137,7 @@ final class RaftDcs implements Dcs {
         if (wanted.equals(scope)) {
             seen.keySet().retainAll(entries.keySet());
             entries.forEach((kind, entry) -> seen.put(kind, entry.version()));
+            ownKey.read(member.map(members::get), sentAt);
         }
         return new Snapshot(entries, members, sentAt);
     }
@@ -176,12 +178,10 @@ final class RaftDcs implements Dcs {
                         storable(EntryKind.FAILSAFE, update.failsafe()));
         Submission.Result result = log.write(claim, what, deadline);
         if (result.reply() instanceof Reply.Granted granted) {
+            long until = result.sentAt() + ttl.toNanos();
+            ownKey.renewed(until);
             return Outcome.applied(
-                    new Lease(
-                            name,
-                            granted.epoch(),
-                            result.sentAt() + ttl.toNanos(),
-                            version(granted.version())));
+                    new Lease(name, granted.epoch(), until, version(granted.version())));
         }
         return refused(what, result.reply());
     }
@@ -215,10 +215,18 @@ final class RaftDcs implements Dcs {
         String what = "write the member key";
         member();
         refuseTooLarge(what, me.value());
-        Command.Touch touch =
-                new Command.Touch(
-                        scope.path(), me.name(), settings.ttl().toNanos(), me.value().text());
-        return done(what, touch, deadline);
+        String text = me.value().text();
+        if (ownKey.mayLeaveOut(text, settings, ticker.nanos())) {
+            return Outcome.done();
+        }
+        long ttl = settings.ttl().toNanos();
+        Submission.Result result =
+                log.write(new Command.Touch(scope.path(), me.name(), ttl, text), what, deadline);
+        if (!(result.reply() instanceof Reply.Done done)) {
+            return refused(what, result.reply());
+        }
+        ownKey.wrote(text, version(done.version()), result.sentAt() + ttl);
+        return Outcome.done();
     }
 
     private Outcome<Outcome.Done> done(String what, Command command, Deadline deadline) {
