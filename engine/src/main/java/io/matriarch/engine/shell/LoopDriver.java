@@ -14,10 +14,12 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresPorts;
+import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
@@ -172,7 +174,7 @@ final class LoopDriver implements Loop {
         } catch (RuntimeException e) {
             // The loop goes on, but the cycle does not count. If all fail, the lease expires.
             LOG.error("Unexpected exception raised, please report it as a BUG", e);
-            timers.sleep(RETRY, isPrimaryWithLease());
+            timers.sleep(RETRY, positionUnderLease());
         } finally {
             exit.ifPresent(ended::complete);
         }
@@ -190,7 +192,7 @@ final class LoopDriver implements Loop {
             inputs.discardView();
         }
         keepBooks(s.withMemory(memory));
-        timers.sleep(log.last().nextWake(), isPrimaryWithLease());
+        timers.sleep(log.last().nextWake(), positionUnderLease());
         timers.awaitProof(
                 lease.isFencing() ? OptionalLong.empty() : memory.leader().unprovenSince());
         updateReport();
@@ -201,6 +203,7 @@ final class LoopDriver implements Loop {
         boolean leading = lease.status().isValid(scheduler.nanos());
         Optional<RunningAction> action = inputs.actions.running();
         Upkeep.Tasks tasks = Upkeep.after(s, action.isPresent(), leading, lease.isLeftToExpire());
+        inputs.peers.expect(memory.election().leaseWatch().expiry(s));
         books.afterCycle(s, tasks, action, exit.isPresent());
         if (books.owesStatus(s, leading)) {
             lease.send(new LeaseEvent.RenewSoon());
@@ -219,9 +222,13 @@ final class LoopDriver implements Loop {
         return Safety.isUrgent(situation().orElseThrow());
     }
 
-    private boolean isPrimaryWithLease() {
-        return lease.status().held()
-                && inputs.locals.current().filter(LocalState::takesWrites).isPresent();
+    /** The WAL position of a primary that holds the lease. */
+    private Optional<Lsn> positionUnderLease() {
+        return inputs.locals
+                .current()
+                .filter(local -> local.takesWrites() && lease.status().held())
+                .flatMap(LocalState::status)
+                .map(PostgresStatus::position);
     }
 
     @Override

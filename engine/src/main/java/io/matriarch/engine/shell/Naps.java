@@ -1,9 +1,11 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.port.Scheduler;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -15,6 +17,12 @@ final class Naps {
     /** The same while commits wait for one that may have gone. */
     private static final Duration SYNCHRONOUS_GLANCE = Duration.ofMillis(250);
 
+    /** The same on an idle primary, where no commit waits. */
+    private static final Duration IDLE_GLANCE = Duration.ofSeconds(1);
+
+    /** A primary is idle if it has written no WAL for this long. */
+    private static final Duration IDLE = Duration.ofSeconds(30);
+
     private final Scheduler scheduler;
     private final Supplier<Settings> settings;
     private final Runnable look;
@@ -23,6 +31,8 @@ final class Naps {
     private long lookedAt;
     private long glancedAt;
     private long nextRun;
+    private Optional<Lsn> written = Optional.empty();
+    private long writtenAt;
     private Scheduler.Cancellable nap = () -> {};
     private Scheduler.Cancellable nextGlance = () -> {};
     private Scheduler.Cancellable proofDue = () -> {};
@@ -53,9 +63,9 @@ final class Naps {
      * Decisions that events lead to put off neither the regular look at everything nor the next
      * glance: on an old one a leader would take standbys that receive for lost.
      *
-     * @param leads whether this member takes writes under its lease
+     * @param position present if this member accepts writes under its lease
      */
-    void sleep(Duration atMost, boolean leads) {
+    void sleep(Duration atMost, Optional<Lsn> position) {
         nap.cancel();
         nextGlance.cancel();
         long now = scheduler.nanos();
@@ -63,12 +73,21 @@ final class Naps {
         long left = Math.max(0, Math.min(atMost.toNanos(), regular));
         nextRun = now + left;
         nap = scheduler.after(Duration.ofNanos(left), look);
-        boolean awaited = settings.get().synchronousMode() != SynchronousMode.OFF;
-        Duration pause = awaited ? SYNCHRONOUS_GLANCE : GLANCE;
-        long due = Math.max(0, glancedAt + pause.toNanos() - now);
-        if (leads && left > due) {
+        if (!position.equals(written)) {
+            written = position;
+            writtenAt = now;
+        }
+        long due = Math.max(0, glancedAt + glanceInterval(now).toNanos() - now);
+        if (position.isPresent() && left > due) {
             nextGlance = scheduler.after(Duration.ofNanos(due), this::glance);
         }
+    }
+
+    private Duration glanceInterval(long now) {
+        if (settings.get().synchronousMode() == SynchronousMode.OFF) {
+            return GLANCE;
+        }
+        return now - writtenAt < IDLE.toNanos() ? SYNCHRONOUS_GLANCE : IDLE_GLANCE;
     }
 
     private void glance() {

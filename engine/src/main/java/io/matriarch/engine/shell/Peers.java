@@ -1,5 +1,6 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.decide.state.LeaseWatch;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.ServerAnswer;
 import io.matriarch.engine.model.ClusterView;
@@ -32,6 +33,7 @@ final class Peers {
     private final PeerPort port;
     private final ServerProbe serverProbe;
     private final Runnable changed;
+    private final OverdueLeader overdue;
     private final Map<String, ServerAnswer> servers = new HashMap<>();
     private final Map<String, PeerAnswer> answers = new HashMap<>();
 
@@ -53,8 +55,15 @@ final class Peers {
         this.scheduler = scheduler;
         this.port = port;
         this.changed = changed;
+        this.overdue = new OverdueLeader(scheduler, port, serverProbe, GONE);
     }
 
+    /** See {@link OverdueLeader#expect}. */
+    void expect(Optional<LeaseWatch.Expiry> expiry) {
+        overdue.expect(expiry);
+    }
+
+    /** A leader that has just been silent is not waited for, but its response still counts. */
     void ask(Member member, boolean gone) {
         long askedAt = scheduler.nanos();
         boolean heard =
@@ -63,7 +72,8 @@ final class Peers {
                         .flatMap(PeerAnswer::status)
                         .filter(status -> !status.runningAsPrimary())
                         .isPresent();
-        answers.put(member.name(), new PeerAnswer(askedAt, true, Optional.empty()));
+        boolean awaited = !(gone && overdue.isSilent(member));
+        answers.put(member.name(), new PeerAnswer(askedAt, awaited, Optional.empty()));
         askedUrls.put(member.name(), member.apiUrl());
         Optional<Version> askedUnder = syncKey;
         port.probe(
@@ -81,7 +91,9 @@ final class Peers {
     /** Connects to the PostgreSQL of a former leader. */
     void askServer(String member, String connUrl) {
         long askedAt = scheduler.nanos();
-        servers.put(member, new ServerAnswer(askedAt, Optional.empty()));
+        Optional<ServerState> known =
+                Optional.of(ServerState.UNKNOWN).filter(any -> overdue.isServerSilent(connUrl));
+        servers.put(member, new ServerAnswer(askedAt, known));
         serverProbe.probe(
                 connUrl,
                 GONE,
