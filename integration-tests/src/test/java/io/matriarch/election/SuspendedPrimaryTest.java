@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("real")
 class SuspendedPrimaryTest {
     private static final String TIMELINE = "select left(pg_walfile_name(pg_current_wal_lsn()), 8)";
+    private static final String NO_DCS = "Error communicating with DCS";
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
     private Node primary;
@@ -137,8 +138,11 @@ class SuspendedPrimaryTest {
                         if (withGuardian) {
                             guardians.forEach(ProcessHandle::destroyForcibly);
                         }
+                        int before = primary.logLines(NO_DCS).size();
                         primary.start();
-                        Thread.sleep(Duration.ofSeconds(8));
+                        cluster.await(
+                                "the new daemon's first read of the DCS",
+                                () -> primary.logLines(NO_DCS).size() > before);
                     });
 
             Node leader = cluster.awaitHealthy();

@@ -31,6 +31,10 @@ final class CellRunner {
     /** Enough for several attempts with packet loss. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final String SESSIONS =
+            "select pid, backend_start from pg_stat_activity"
+                    + " where application_name = 'PostgreSQL JDBC Driver'";
+
     private final GeneratedCluster cluster;
     private final Clients clients;
     private final Duration bootstrapTime;
@@ -49,6 +53,7 @@ final class CellRunner {
         String host = before.host(cell.target());
         int restarts = cluster.services().restarts();
         Map<Role, Long> connections = countConnections(before);
+        List<String> sessions = cluster.query(before.primary(), before.primary(), SESSIONS);
         if (cell.fault() instanceof MachineFault.FirstStart) {
             cluster.report(Measurement.of("first start", bootstrapTime));
         }
@@ -75,6 +80,7 @@ final class CellRunner {
                                 new Recovery(
                                         since(healed),
                                         it.primaryStartTime().equals(before.primaryStartTime())));
+        reportEnded(sessions, before.primary());
         WritePauses pauses = clients.pausesSince(start);
         // The primary's last commits before the fault belong to the history.
         CommitHistory history = clients.historySince(start - STEADY.toNanos());
@@ -91,6 +97,14 @@ final class CellRunner {
                 safetyViolations,
                 cluster.services().restarts() - restarts,
                 cluster.takeMeasurements());
+    }
+
+    /** Counts the writers' sessions on the first primary that have not outlasted the fault. */
+    private void reportEnded(List<String> sessions, String host) throws Exception {
+        List<String> remaining = cluster.query(host, host, SESSIONS);
+        long ended = sessions.stream().filter(session -> !remaining.contains(session)).count();
+        String text = "sessions ended: %d of %d".formatted(ended, sessions.size());
+        cluster.report(new Measurement(text, Optional.empty()));
     }
 
     /** Otherwise a quota, a pause or a power loss would miss them. */

@@ -26,13 +26,15 @@ final class ChosenCells {
 
     private static final HostFault SHORT_PAUSE = new Pause(Duration.ofSeconds(6));
     private static final HostFault LONG_PAUSE = new Pause(Duration.ofSeconds(9));
-    private static final HostFault FLAPPING = new NetworkFault.FlappingLink();
+    private static final HostFault FLAPPING = NetworkFault.LinkDown.FLAPPING;
     private static final HostFault STOP = new LocalFault.StoppedDaemon();
     private static final HostFault RESTART = new LocalFault.RestartedDaemon();
 
     /** After the loss of a host, each Raft commit needs both of the other voters. */
     static final List<Cell> LOST_HOST =
             List.of(
+                    new Cell(POWER_LOSS, PRIMARY, PRIMARY).with(Limits.ANY_PRIMARY),
+                    new Cell(POWER_LOSS, PRIMARY, REPLICA).with(Limits.ANY_PRIMARY),
                     lostPrimary(SLOW_VOTER, REPLICA, PRIMARY),
                     lostPrimary(SLOW_VOTER, REPLICA, SYNC),
                     lostPrimary(SLOW_VOTER, REPLICA, REPLICA),
@@ -63,6 +65,8 @@ final class ChosenCells {
                     new Cell(FLAPPING, REPLICA, REPLICA),
                     new Cell(FLAPPING, SYNC, SYNC).with(Limits.SAME_PRIMARY),
                     new Cell(SAFE_PAUSE, PRIMARY, REPLICA).with(Limits.SAME_PRIMARY),
+                    new Cell(NetworkFault.LinkDown.ONCE, PRIMARY, REPLICA)
+                            .with(Limits.SAME_PRIMARY),
                     new Cell(SHORT_PAUSE, PRIMARY, REPLICA).with(Limits.ANY_PRIMARY),
                     new Cell(SHORT_PAUSE, PRIMARY, PRIMARY).with(Limits.ANY_PRIMARY),
                     new Cell(LONG_PAUSE, PRIMARY, REPLICA).with(Limits.ANY_PRIMARY),

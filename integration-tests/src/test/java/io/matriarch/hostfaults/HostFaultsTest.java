@@ -28,8 +28,9 @@ import org.opentest4j.TestAbortedException;
 class HostFaultsTest {
     private final String software = System.getProperty("cells.software", HaSoftware.CURRENT);
     private final Pattern selection = Pattern.compile(System.getProperty("cells", ""));
+    private final String run = software + MatriarchOnRaft.LEASE.map("-%ds"::formatted).orElse("");
     private final ResultTable table =
-            new ResultTable(Path.of("target", "host-faults", software + ".md"));
+            new ResultTable(Path.of("target", "host-faults", run + ".md"));
 
     private final FaultyHosts hosts = new FaultyHosts();
     private Optional<GeneratedCluster> cluster = Optional.empty();
@@ -146,7 +147,7 @@ class HostFaultsTest {
             throw SetupFailure.of(e);
         }
         hosts.create();
-        logName = "host-faults-" + software + "/" + first.name().replace('/', '.');
+        logName = "host-faults-" + run + "/" + first.name().replace('/', '.');
         cluster =
                 Optional.of(
                         new GeneratedCluster(hosts, HaSoftware.install(software, hosts), binaries));

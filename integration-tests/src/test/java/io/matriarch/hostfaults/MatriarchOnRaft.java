@@ -15,6 +15,9 @@ import java.util.Optional;
 final class MatriarchOnRaft implements HaSoftware {
     private static final String LOG = "raft-transfer.log";
 
+    /** In seconds, if it is not that of a generated cluster. */
+    static final Optional<Integer> LEASE = Optional.ofNullable(Integer.getInteger("cells.lease"));
+
     private final FaultyHosts hosts;
     private final Path home;
     private final boolean copied;
@@ -28,7 +31,7 @@ final class MatriarchOnRaft implements HaSoftware {
 
     @Override
     public Duration lease() {
-        return Duration.ofSeconds(10);
+        return Duration.ofSeconds(LEASE.orElse(10));
     }
 
     @Override
@@ -45,7 +48,9 @@ final class MatriarchOnRaft implements HaSoftware {
     public List<String> generatorOptions(String commonSettings) throws IOException {
         String raft =
                 "raft: {data_dir: %s/%s}\n".formatted(GeneratedCluster.HOST_DISK, raftDirectory());
-        Path settings = hosts.scratch().write("settings.yml", commonSettings + raft, "rw-------");
+        String lease = LEASE.map("bootstrap: {dcs: {short_ttl: %d}}\n"::formatted).orElse("");
+        Path settings =
+                hosts.scratch().write("settings.yml", commonSettings + raft + lease, "rw-------");
         return List.of("--settings", settings.toString());
     }
 

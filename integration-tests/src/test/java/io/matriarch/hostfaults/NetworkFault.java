@@ -100,30 +100,25 @@ interface NetworkFault extends HostFault {
         }
     }
 
-    /** The host's link is down for 3 s and up for 2 s, six times. */
-    record FlappingLink() implements NetworkFault {
-        private static final int FLAPS = 6;
-
+    /** The host's link is down several times, and up for 2 s in between. */
+    record LinkDown(String label, Duration down, int times) implements NetworkFault {
         /** Longer than the election timeouts of Raft and etcd, and shorter than the lease. */
-        private static final Duration DOWN = Duration.ofSeconds(3);
+        static final LinkDown FLAPPING = new LinkDown("flapping-link", Duration.ofSeconds(3), 6);
+
+        static final LinkDown ONCE = new LinkDown("link-down-5s", Duration.ofSeconds(5), 1);
 
         private static final Duration UP = Duration.ofSeconds(2);
-
-        @Override
-        public String label() {
-            return "flapping-link";
-        }
 
         @Override
         public void inject(GeneratedCluster cluster, Topology topology, String host)
                 throws Exception {
             Firewall firewall = cluster.hosts().firewall();
-            for (int flap = 0; flap < FLAPS; flap++) {
-                cluster.runFor(flap == 0 ? Duration.ZERO : UP);
+            for (int time = 0; time < times; time++) {
+                cluster.runFor(time == 0 ? Duration.ZERO : UP);
                 long start = System.nanoTime();
                 firewall.isolate(host);
                 firewall.assertConnects(Network.HUB, host, false);
-                cluster.runFor(DOWN.minusNanos(System.nanoTime() - start));
+                cluster.runFor(down.minusNanos(System.nanoTime() - start));
                 firewall.clear();
             }
         }
