@@ -278,19 +278,36 @@ class ApplyVirtualIpTest {
 
     private void leavesAFrozenDaemon() throws Exception {
         String old = hosts.primary();
+        startLongQuery(old);
         hosts.on(old, "kill -STOP" + DAEMON);
         failsOverFrom(old);
+        assertLongQueryFailed();
         hosts.on(old, "kill -CONT" + DAEMON);
         awaitStandbys(hosts.primary());
     }
 
     private void leavesAnIsolatedPrimary() throws Exception {
         String old = hosts.primary();
+        startLongQuery(old);
         Release.succeeded(hosts.machines.inNetworkOf(old, PARTITION));
         failsOverFrom(old);
+        assertLongQueryFailed();
         Release.succeeded(hosts.machines.inNetworkOf(old, "nft delete table ip cut"));
         awaitStandbys(hosts.primary());
         log.hasStayed();
+    }
+
+    /** Without keepalives, this client gets an error only if the primary sends one. */
+    private void startLongQuery(String primary) throws Exception {
+        hosts.on(
+                ADMIN,
+                "setsid psql \"$(<demo/app.uri)&keepalives=0\" -c 'select pg_sleep(600)' >long-query 2>&1 </dev/null &");
+        String running = "select 'asleep' from pg_stat_activity where wait_event = 'PgSleep'";
+        awaitText(() -> hosts.sql(primary, running), "asleep");
+    }
+
+    private void assertLongQueryFailed() throws Exception {
+        assertThat(hosts.on(ADMIN, "cat long-query")).contains("terminating connection");
     }
 
     /** The other hosts need no change for the replacement. */

@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param configuredMembers the other members that the configuration names, each with a URL at which
  *     {@link PeerPort#probe} gets a response if its daemon runs
  * @param walTransferObstacle why this daemon could not send WAL in a crash handover
+ * @param hasVirtualIp clients reach the primary at an address that moves with that role
  */
 public record MemberOptions(
         String name,
@@ -43,4 +44,5 @@ public record MemberOptions(
         List<String> unkept,
         Map<String, String> configuredMembers,
         Placement placement,
-        Optional<String> walTransferObstacle) {}
+        Optional<String> walTransferObstacle,
+        boolean hasVirtualIp) {}

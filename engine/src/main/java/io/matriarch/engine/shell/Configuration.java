@@ -174,7 +174,8 @@ final class Configuration {
                         own.watchdog().obstacle(next.settings()).stream().toList(),
                         ConfiguredMembers.of(own),
                         placement,
-                        walTransferObstacle(own.restapi().orElseThrow(), postgres));
+                        walTransferObstacle(own.restapi().orElseThrow(), postgres),
+                        own.postgresqlSection().get("virtual_ip") != null);
         current = next;
         if (!next.settings().dcsTiming().equals(sentTiming)) {
             sendTiming();

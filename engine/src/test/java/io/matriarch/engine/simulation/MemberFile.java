@@ -85,7 +85,8 @@ record MemberFile(
                 lacksWatchdog ? List.of("watchdog.mode") : List.of(),
                 members.stream().collect(Collectors.toMap(url -> url, url -> url)),
                 site.map(Placement::in).orElse(Placement.NONE),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     private static LocalConfig load(String host) {

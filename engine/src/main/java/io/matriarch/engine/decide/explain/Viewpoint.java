@@ -248,7 +248,8 @@ final class Viewpoint {
                         : unkept ? List.of("probably watchdog.mode: required") : List.of(),
                 Map.of(),
                 record(name).placement(),
-                me.walTransferObstacle());
+                me.walTransferObstacle(),
+                me.hasVirtualIp());
     }
 
     /** The term, and who led in maintenance mode, are known to all. */

@@ -53,7 +53,7 @@ public final class Suspensions {
     public static boolean isAllowed(Situation s) {
         return s.settings().hasShortLease()
                 && s.me().usePgRewind()
-                && (s.suspended() || isSettledPrimary(s))
+                && (s.suspended() || isSettledPrimary(s) && mayGiveUpAddress(s))
                 && !isBeingStopped(s)
                 && s.term().filter(term -> isOwnTermOfMatriarch(s, term)).isPresent();
     }
@@ -67,6 +67,46 @@ public final class Suspensions {
                 && s.memory().bootstrap().initializing() == Initializing.NO
                 && StandbyCluster.allowsWrites(s)
                 && Maintenance.allowsFencing(s);
+    }
+
+    /**
+     * The virtual IP address leaves a suspended primary, so its clients get no error from a kill.
+     * Such a primary is suspended only if the DCS has failed, and not its own network or daemon.
+     */
+    private static boolean mayGiveUpAddress(Situation s) {
+        return !s.me().hasVirtualIp() || isMajority(s, other -> respondedWithoutDcs(s, other));
+    }
+
+    private static boolean respondedWithoutDcs(Situation s, Member other) {
+        return s.silentSince().isPresent()
+                && Optional.ofNullable(s.servers().get(other.name()))
+                        .filter(answer -> answer.askedAt() - s.silentSince().getAsLong() >= 0)
+                        .flatMap(ServerAnswer::state)
+                        .equals(Optional.of(ServerState.STANDBY));
+    }
+
+    /** While the DCS is unreachable, finds out whether the primary may give its address up. */
+    public static Move prepare(Situation s, Move move) {
+        if (!s.settings().hasShortLease() || mayGiveUpAddress(s)) {
+            return move;
+        }
+        Answers answers = new Answers(s, Answers.FRESH);
+        return askServers(
+                s,
+                move,
+                other ->
+                        !respondedWithoutDcs(s, other)
+                                && answers.freshOfServer(other.name()).isEmpty());
+    }
+
+    private static Move askServers(Situation s, Move move, Predicate<Member> needed) {
+        Set<String> servers =
+                others(s).stream()
+                        .filter(needed)
+                        .map(Member::name)
+                        .filter(name -> s.serverAddress(name).isPresent())
+                        .collect(Collectors.toSet());
+        return servers.isEmpty() ? move : move.then(new Effect.ProbeServers(servers));
     }
 
     /** The daemon has other plans for this server, which a suspension would block. */
@@ -155,15 +195,14 @@ public final class Suspensions {
 
     /** These members would show a failover, which the clients of this primary must not miss. */
     private static boolean respondsMajority(Situation s) {
+        return isMajority(
+                s, it -> response(s, it).isPresent() || serverIs(s, it, ServerState.STANDBY));
+    }
+
+    /** Whether this member and those that meet the condition are more than half of all. */
+    private static boolean isMajority(Situation s, Predicate<Member> condition) {
         Set<Member> others = others(s);
-        long responding =
-                others.stream()
-                        .filter(
-                                it ->
-                                        response(s, it).isPresent()
-                                                || serverIs(s, it, ServerState.STANDBY))
-                        .count();
-        return 2 * (responding + 1) > others.size() + 1;
+        return 2 * (others.stream().filter(condition).count() + 1) > others.size() + 1;
     }
 
     /** Keeps the server suspended, and keeps the responses of the other members recent. */
@@ -175,12 +214,7 @@ public final class Suspensions {
                         Duration.ofNanos(Math.max(0, budget)));
         Set<String> daemons = new Answers(s, Candidacy.LEADERLESS).missing(others(s));
         Move asking = move.then(suspend).probing(new Check.Ask(daemons));
-        Set<String> servers =
-                others(s).stream()
-                        .filter(other -> needsServerProbe(s, other))
-                        .map(Member::name)
-                        .collect(Collectors.toSet());
-        return servers.isEmpty() ? asking : asking.then(new Effect.ProbeServers(servers));
+        return askServers(s, asking, other -> needsServerProbe(s, other));
     }
 
     /** With embedded Raft, a daemon that is down or slow can be the reason for the suspension. */
@@ -197,7 +231,7 @@ public final class Suspensions {
                 Optional.ofNullable(s.servers().get(other.name()))
                         .filter(it -> it.state().isEmpty() || it.askedAt() - due >= 0)
                         .isPresent();
-        return silent && !asked && s.serverAddress(other.name()).isPresent();
+        return silent && !asked;
     }
 
     /** How long an election waits for a suspended leader, and that leader for its proof. */

@@ -82,6 +82,7 @@ public final class Situations {
     private Tags tags = Tags.NONE;
     private final Map<String, Placement> placements = new HashMap<>();
     private boolean storeAnswers = true;
+    private boolean virtualIp;
     private OptionalLong silentSince = OptionalLong.empty();
     private Optional<String> initialize = Optional.of(SYSTEM_ID);
     private Version initializeVersion = INITIALIZED;
@@ -984,6 +985,11 @@ public final class Situations {
         return this;
     }
 
+    public Situations withVirtualIp() {
+        virtualIp = true;
+        return this;
+    }
+
     /** A method of making replicas needs no leader. */
     public Situations hasBackup() {
         backup = true;
@@ -1204,7 +1210,8 @@ public final class Situations {
                         unkept,
                         Map.of(),
                         placements.getOrDefault(self, Placement.NONE),
-                        walTransferObstacle),
+                        walTransferObstacle,
+                        virtualIp),
                 DynamicConfig.settings(dynamic).settings(),
                 NOW,
                 wall,
