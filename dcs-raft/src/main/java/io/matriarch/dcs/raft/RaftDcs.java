@@ -216,10 +216,11 @@ final class RaftDcs implements Dcs {
         member();
         refuseTooLarge(what, me.value());
         String text = me.value().text();
-        if (ownKey.mayLeaveOut(text, settings, ticker.nanos())) {
+        Optional<Duration> needed = ownKey.ttlOfWrite(text, settings, ticker.nanos());
+        if (needed.isEmpty()) {
             return Outcome.done();
         }
-        long ttl = settings.ttl().toNanos();
+        long ttl = needed.get().toNanos();
         Submission.Result result =
                 log.write(new Command.Touch(scope.path(), me.name(), ttl, text), what, deadline);
         if (!(result.reply() instanceof Reply.Done done)) {

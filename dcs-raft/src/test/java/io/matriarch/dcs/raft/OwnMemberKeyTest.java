@@ -43,6 +43,13 @@ class OwnMemberKeyTest {
     }
 
     @Test
+    void aLeadersKeyOutlastsItsLeaseOnlyAfterTheRenewalsHaveStopped() {
+        key.renewed(second(12));
+        assertThat(key.ttlOfWrite("b", SETTINGS, second(4))).contains(Duration.ofSeconds(5));
+        assertThat(key.ttlOfWrite("c", SETTINGS, second(6))).contains(Duration.ofSeconds(10));
+    }
+
+    @Test
     void aChangeIsWritten() {
         read(VERSION, 1);
         assertThat(isLeftOut("b", 1)).isFalse();
@@ -83,7 +90,7 @@ class OwnMemberKeyTest {
     }
 
     private boolean isLeftOut(String text, int now) {
-        return key.mayLeaveOut(text, SETTINGS, second(now));
+        return key.ttlOfWrite(text, SETTINGS, second(now)).isEmpty();
     }
 
     private static long second(int second) {
