@@ -153,7 +153,9 @@ final class Elections implements Observer {
         if (operation.sentAt() - namedAt.getOrDefault(node, NEVER) < STALE_READ) {
             forced.add(node);
         }
-        if (operation.holderBefore().isEmpty() && !samples.isEmpty()) {
+        // A promotion that was signalled follows from the election before it.
+        boolean elects = operation.holderBefore().isEmpty() && !node.server().isBeingPromoted();
+        if (elects && !samples.isEmpty()) {
             Map<Node, WalEnd> standbys = new LinkedHashMap<>(samples.getLast().standbys());
             standbys.keySet().removeIf(other -> !isReachableStandby(node, other));
             standbysAtElection.put(node, standbys);
