@@ -20,7 +20,6 @@ public final class CurrentInstallation implements Supplier<Installation> {
     private boolean frozen;
     private Optional<Reach> reach = Optional.empty();
     private Map<String, PendingChange> pendingRestart = Map.of();
-    private Map<String, PendingChange> raisedAtStart = Map.of();
 
     public CurrentInstallation(LocalPostgresSetup setup, Commands commands, EffectiveConfig first) {
         newest = first;
@@ -101,18 +100,16 @@ public final class CurrentInstallation implements Supplier<Installation> {
     }
 
     /**
-     * @param raised the parameters for which this start uses a higher value than the configured one
+     * @param raised the parameters for which this start uses a higher value than the configured
+     *     one. PostgreSQL itself reports them after a reload.
      */
     public synchronized void started(Map<String, PendingChange> raised) {
-        pendingRestart = Map.of();
-        raisedAtStart = Map.copyOf(raised);
+        pendingRestart = Map.copyOf(raised);
         reached(Reach.of(current.configured()));
     }
 
     public synchronized Map<String, PendingChange> pendingRestart() {
-        Map<String, PendingChange> all = new TreeMap<>(raisedAtStart);
-        all.putAll(pendingRestart);
-        return all;
+        return new TreeMap<>(pendingRestart);
     }
 
     public synchronized void pendingRestart(Map<String, PendingChange> next) {

@@ -54,6 +54,15 @@ class StandbyMinimumsTest {
             assertThat(b.observe().pendingRestart())
                     .isEqualTo(Map.of("max_connections", new PendingChange("120", "100")));
 
+            b.parameters.put("work_mem", "5MB");
+            apply(b, "100");
+            eventually().until(() -> b.sql("SHOW work_mem"), "5MB"::equals);
+            eventually()
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> b.observe().pendingRestart().containsKey("max_connections"));
+            apply(b, "120");
+            eventually().until(() -> b.observe().pendingRestart().isEmpty());
+
             configure(a, "60");
             configure(b, "60");
             b.mustRun(new PostgresAction.Restart(LIMIT));
