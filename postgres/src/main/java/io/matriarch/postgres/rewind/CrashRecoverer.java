@@ -1,6 +1,7 @@
 package io.matriarch.postgres.rewind;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.conf.LastStart;
 import io.matriarch.postgres.lifecycle.Starter;
@@ -12,12 +13,8 @@ import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerFiles;
-import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,17 +74,18 @@ public final class CrashRecoverer {
         log.info("pg_controldata:");
         installation.get().control().forEach((name, value) -> log.info("  {}: {}", name, value));
         try {
-            // The recovery's checkpoint would remove archived segments, which a rewind may need.
-            List<Path> archived = archivedFiles();
-            changeStatus(archived, "done", "ready");
-            List<String> words = singleUser(installation.get(), options(installation.get()));
+            Map<String, String> options = options(installation.get());
+            // The recovery's checkpoint would remove segments that a rewind may need, and mark
+            // those without a status for the archiver, although they may be incomplete.
+            boolean bySize = PostgresFeature.WAL_KEEP_SIZE.isIn(directory.major());
+            options.put(bySize ? "wal_keep_size" : "wal_keep_segments", "" + Integer.MAX_VALUE);
+            List<String> words = singleUser(installation.get(), options);
             directory.removeRecoverySignals();
             Commands.Result result =
                     installation
                             .get()
                             .commands()
                             .run(words, tracker.staleOwner(), LIMIT, cancellation);
-            changeStatus(archived, "ready", "done");
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
             }
@@ -99,25 +97,6 @@ public final class CrashRecoverer {
             return new ActionResult.Succeeded();
         } catch (IOException e) {
             return new ActionResult.Failed("could not run crash recovery: " + ErrorText.of(e));
-        }
-    }
-
-    private List<Path> archivedFiles() throws IOException {
-        Path data = installation.get().dataPath();
-        return WalDirectory.fileNames(data).stream()
-                .map(WalDirectory.path(data)::resolve)
-                .filter(file -> Files.exists(WalDirectory.status(file, "done")))
-                .toList();
-    }
-
-    private static void changeStatus(List<Path> files, String from, String to) throws IOException {
-        for (Path file : files) {
-            if (Files.exists(WalDirectory.status(file, from))) {
-                Files.move(
-                        WalDirectory.status(file, from),
-                        WalDirectory.status(file, to),
-                        StandardCopyOption.REPLACE_EXISTING);
-            }
         }
     }
 
