@@ -15,7 +15,6 @@ import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.DaemonFile;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
@@ -24,6 +23,7 @@ import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerLifecycle;
+import io.matriarch.postgres.server.TemporaryFile;
 import io.matriarch.postgres.server.UnfinishedCopy;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
@@ -31,7 +31,6 @@ import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -42,6 +41,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,7 @@ public final class Bootstrapper {
     private static final Duration LIMIT = Duration.ofDays(7);
     private static final Duration FIRST_START = Duration.ofMinutes(10);
     private static final int CONNECT_ATTEMPTS = 5;
+    private static final Pattern INITDB_ERROR = Pattern.compile("(initdb: error|FATAL): .*");
     private static final String SCRAM = "scram-sha-256";
 
     private final Supplier<Installation> installation;
@@ -210,11 +212,21 @@ public final class Bootstrapper {
         if (!result.ok()) {
             log.error("{}", result.output().strip());
             lifecycle.report(ServerLifecycle.Event.BOOTSTRAP_PROGRAM_FAILED);
-            throw new BootstrapFailure(failure.text() + ": " + result.lastLine());
+            throw new BootstrapFailure(failure.text() + ": " + error(result));
         }
         if (!result.output().isBlank()) {
             log.info("{}", result.output().strip());
         }
+    }
+
+    /** After its error, initdb says what it removes. */
+    private static String error(Commands.Result result) {
+        return result.output()
+                .lines()
+                .flatMap(line -> INITDB_ERROR.matcher(line).results())
+                .map(MatchResult::group)
+                .findFirst()
+                .orElseGet(result::lastLine);
     }
 
     private Commands.Result initdb(List<String> options, Cancellation cancellation)
@@ -226,22 +238,19 @@ public final class Bootstrapper {
         words.addAll(options);
         postgres.superuser().username().ifPresent(name -> words.add("--username=" + name));
         Optional<String> password = postgres.superuser().password().filter(p -> !p.isEmpty());
-        Path passwordFile = DaemonFile.PASSWORD.beside(installation.get().dataPath());
-        if (password.isPresent()) {
-            installation.get().files().writePrivate(passwordFile, password.get() + "\n");
-            words.add("--pwfile=" + passwordFile);
-            // The method also determines how initdb hashes the password, and a rule for SCRAM
-            // rejects an MD5 hash. The last option counts, and pg_hba replaces initdb's rules.
-            if (!postgres.pgHba().isEmpty()
-                    && SCRAM.equals(postgres.parameters().get("password_encryption"))) {
-                words.add("--auth-host=" + SCRAM);
-            }
-        }
         words.add(postgres.dataDir());
-        try {
+        if (password.isEmpty()) {
             return run(words, cancellation);
-        } finally {
-            Files.deleteIfExists(passwordFile);
+        }
+        // The method also determines how initdb hashes the password, and a rule for SCRAM rejects
+        // an MD5 hash. The last option counts, and pg_hba replaces initdb's rules.
+        if (!postgres.pgHba().isEmpty()
+                && SCRAM.equals(postgres.parameters().get("password_encryption"))) {
+            words.add(words.size() - 1, "--auth-host=" + SCRAM);
+        }
+        try (var file = TemporaryFile.write(installation.get(), "pwfile", password.get() + "\n")) {
+            words.add(words.size() - 1, "--pwfile=" + file.path());
+            return run(words, cancellation);
         }
     }
 

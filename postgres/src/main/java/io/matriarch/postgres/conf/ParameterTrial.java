@@ -2,9 +2,8 @@ package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.TemporaryFile;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,20 +44,14 @@ public final class ParameterTrial {
     public static Optional<String> refusal(
             Installation installation, String postgres, Map<String, String> values)
             throws IOException {
-        Path directory = temporaryDirectory(installation);
-        Path file = directory.resolve("postgresql.conf");
-        try {
-            StringBuilder text = new StringBuilder();
-            values.forEach((name, value) -> text.append(ConfigLine.write(name, value)));
-            installation.files().writePrivate(file, text.toString());
-            List<String> words = new ArrayList<>(List.of(postgres, "-D", directory.toString()));
+        StringBuilder text = new StringBuilder();
+        values.forEach((name, value) -> text.append(ConfigLine.write(name, value)));
+        try (var file = TemporaryFile.write(installation, "postgresql.conf", text.toString())) {
+            String directory = file.path().getParent().toString();
+            List<String> words = new ArrayList<>(List.of(postgres, "-D", directory));
             words.addAll(PLAIN_MESSAGES);
             words.addAll(List.of("-C", "port"));
             return refusal(installation.commands().run(words, Map.of(), Duration.ofSeconds(30)));
-        } finally {
-            Files.deleteIfExists(file);
-            Files.deleteIfExists(directory.resolve("postgresql.conf.new"));
-            Files.deleteIfExists(directory);
         }
     }
 
@@ -73,18 +66,5 @@ public final class ParameterTrial {
             throw new IOException(result.lastLine());
         }
         return Optional.of(error.group(1) + (error.group(2) == null ? "" : "; " + error.group(2)));
-    }
-
-    /** Beside the password file if possible, because a container may have no writable /tmp. */
-    private static Path temporaryDirectory(Installation installation) throws IOException {
-        Path parent = Path.of(installation.config().pgpass()).toAbsolutePath().getParent();
-        Path directory =
-                Files.isWritable(parent)
-                        ? Files.createTempDirectory(parent, ".matriarch-")
-                        : Files.createTempDirectory("matriarch-");
-        if (installation.commands().hasPrefix()) {
-            Files.setOwner(directory, Files.getOwner(directory.getParent()));
-        }
-        return directory;
     }
 }

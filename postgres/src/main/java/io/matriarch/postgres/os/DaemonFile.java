@@ -38,7 +38,6 @@ public enum DaemonFile {
     SLOT_CLAIM("matriarch.claim", Kind.SLOT),
     LOCK(".lock", Kind.BESIDE),
     BOOTSTRAP_ERROR(".bootstrap-error", Kind.BESIDE),
-    PASSWORD(".pwfile", Kind.BESIDE),
     FAILED(".failed", Kind.BESIDE),
     UNFINISHED(".unfinished", Kind.BESIDE),
     REWINDING(".rewinding", Kind.BESIDE),

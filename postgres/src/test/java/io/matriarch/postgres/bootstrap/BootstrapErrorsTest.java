@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,29 @@ class BootstrapErrorsTest {
 
             assertThat(a.sql("SELECT count(*) FROM pg_authid WHERE rolpassword LIKE 'SCRAM%'"))
                     .isEqualTo("3");
+        }
+    }
+
+    /** Root can write anywhere, so a directory takes the place of the file that it would write. */
+    @Test
+    void thePasswordForInitdbIsNotWrittenBesideTheDataDirectory() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            Files.createDirectories(a.data().resolveSibling("data.pwfile.new").resolve("taken"));
+
+            a.mustRun(new PostgresAction.Bootstrap());
+
+            assertThat(a.data().getParent()).isDirectoryNotContaining("glob:**/.matriarch-*");
+        }
+    }
+
+    @Test
+    void theErrorOfInitdbIsQuoted() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.initdbOptions = List.of("--waldir=/proc/wal", "--no-sync");
+            a.reopen();
+
+            assertThat(a.run(new PostgresAction.Bootstrap()).describe())
+                    .contains("initdb: error: could not create directory \"/proc/wal\"");
         }
     }
 
