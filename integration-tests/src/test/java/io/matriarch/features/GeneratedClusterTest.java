@@ -88,6 +88,7 @@ class GeneratedClusterTest {
             refusesTheSuperuserWithoutACertificate(ports.get(0));
             runsFailingSqlOnce();
             takesBackRulesThatLockOutTheDaemon();
+            refusesASecondRunUntilTheFirstIsKilled();
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
             assertThat(run("matriarchctl -c demo/matriarchctl.yml reload demo --force"))
                     .contains("Reload request received");
@@ -119,6 +120,36 @@ class GeneratedClusterTest {
                                 "sed -i 's/all postgres all reject/all app all reject/' demo/cluster.yml; matriarchctl apply demo --force"
                                         + config))
                 .contains("- host all app all reject");
+    }
+
+    /** The first run waits in the stub of ssh, after it has locked the host. */
+    private void refusesASecondRunUntilTheFirstIsKilled() throws Exception {
+        String change =
+                "sed -i 's/^\\( *\\)unix_socket_directories:/\\1work_mem: %s\\n&/' %s/cluster.yml\n";
+        run(
+                "cp -a demo copy\n"
+                        + change.formatted("5MB", "demo")
+                        + change.formatted("6MB", "copy")
+                        + "mkdir slow; mkfifo waiting\n"
+                        + "printf '#!/bin/sh\\n[ ! -s %s ] || { echo >%s; exec sleep 30; }\\nexec sh\\n'"
+                        + " \"$PWD/etc/.apply-lock\" \"$PWD/waiting\" >slow/ssh\n"
+                        + "chmod +x slow/ssh; rm etc/.apply-lock");
+        Process first =
+                start("PATH=$PWD/slow:$PATH exec matriarchctl apply demo --force", "first.log");
+        run("timeout 100 cat waiting");
+        assertThat(run("matriarchctl apply copy --force || echo exit code $?"))
+                .contains(
+                        "Another matriarchctl apply is changing", "/demo (process", "exit code 1");
+
+        List<ProcessHandle> stubs =
+                first.descendants()
+                        .filter(it -> it.info().command().orElse("").endsWith("sleep"))
+                        .toList();
+        run("kill -KILL $(sed 's/.*(process \\([0-9]*\\).*/\\1/' etc/.apply-lock)");
+        stubs.forEach(ProcessHandle::destroy);
+        assertThat(run("matriarchctl apply demo --force")).contains("Success");
+        assertThat(run("! matriarchctl apply copy --force"))
+                .contains("another copy of this directory has changed the cluster");
     }
 
     /** Only a failed login may make host.sh try the next password. */

@@ -53,6 +53,15 @@ public record Apply(
             List<String> ssh,
             Duration timeout) {}
 
+    private static final String CHANGED =
+            "The cluster has changed since this plan was made, so no step was run.";
+
+    private enum Result {
+        DONE,
+        FAILED,
+        OUTDATED
+    }
+
     public Verdict run(Renewal renewal) throws InterruptedException {
         checkSkipped();
         if (options.dryRun()) {
@@ -119,8 +128,12 @@ public record Apply(
             return Verdict.REFUSED;
         }
         if (options.dryRun()) {
-            console.line("This was a dry run: nothing was changed.");
-            return Verdict.DONE;
+            console.line(
+                    "This was a dry run: nothing was changed."
+                            + (plan.partial
+                                    ? " The other changes of cluster.yml are unknown and unchecked."
+                                    : ""));
+            return plan.partial ? Verdict.UNKNOWN : Verdict.DONE;
         }
         if (!plan.steps.isEmpty() && !options.force()) {
             if (!console.confirm("Are you sure you want to run these steps?")) {
@@ -130,15 +143,22 @@ public record Apply(
             facts = survey.take();
             plan = plan(facts);
             if (!plan.obstacles.isEmpty() || !plan.titles().equals(confirmed)) {
-                console.line(
-                        "The cluster has changed since this plan was made, so no step was run.");
+                console.line(CHANGED);
                 return planAndRun(ssh, renewal, first);
             }
         }
+        Result result = Result.DONE;
         if (plan.steps.isEmpty()) {
             facts.cluster().view().ifPresent(saveDynamic(facts));
-        } else if (!execute(plan, ssh, facts)) {
+        } else {
+            result = execute(plan, ssh, facts);
+        }
+        if (result == Result.FAILED) {
             return Verdict.REFUSED;
+        }
+        if (result == Result.OUTDATED) {
+            console.line(CHANGED);
+            return planAndRun(ssh, renewal, first);
         }
         if (plan.partial) {
             return planAndRun(ssh, Renewal.NONE, false);
@@ -172,11 +192,16 @@ public record Apply(
         return view -> facts.mergeWith(view).ifPresent(it -> facts.history().write(directory, it));
     }
 
-    private boolean execute(ApplyPlan plan, Ssh ssh, Facts facts) throws InterruptedException {
+    private Result execute(ApplyPlan plan, Ssh ssh, Facts facts) throws InterruptedException {
         Console console = surroundings.console();
         // The client loads its TLS files at the first request, after they were written.
         String config = facts.files().contents().get(ClusterDirectory.CTL_CONFIG);
-        try (ClusterClient client = new ClusterClient(config, cluster.usesRaft(), console)) {
+        try (ClusterClient client = new ClusterClient(config, cluster.usesRaft(), console);
+                HostLocks locks = new HostLocks(ssh)) {
+            List<HostFacts> hosts = facts.nodes().stream().map(Node::host).toList();
+            if (plan.affectsCluster() && !locks.acquire(hosts, directory.path())) {
+                return Result.OUTDATED;
+            }
             StepRunner runner = new StepRunner(surroundings, ssh, directory, facts, client);
             // Before a step replaces the installed files, from which the base may have come.
             facts.history().writeBase(directory, facts.history().base());
@@ -192,6 +217,7 @@ public record Apply(
                 console.line(
                         "[%d/%d] %s"
                                 .formatted(i + 1, plan.steps.size(), plan.steps.get(i).title()));
+                locks.check();
                 plan.steps.get(i).run(runner);
             }
             if (!plan.partial && !plan.awaitsRestore) {
@@ -204,9 +230,9 @@ public record Apply(
                             + (plan.has(Step.Resume.class)
                                     ? " Until then, maintenance mode can be on."
                                     : ""));
-            return false;
+            return Result.FAILED;
         }
         console.line("Success: all steps are done");
-        return true;
+        return Result.DONE;
     }
 }

@@ -44,6 +44,13 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
     }
 
     private void checkStart(Node node, String where) {
+        if (!node.stays() && facts.systemId().isEmpty() && node.host().has(Fact.SYSTEM_ID)) {
+            // The remedies for a new member would keep that server from starting.
+            plan.refuse(
+                    "%s: %s has a database, and apply only creates empty clusters; leave that server and its service as they are, and either choose another postgresql.data_dir, or take it over with \"matriarch --generate-config\"",
+                    where, node.wanted().get("postgresql.data_dir"));
+            return;
+        }
         boolean isNew = !node.stays() || facts.systemId().isEmpty();
         // With its own address and socket directory, a member can share the port number.
         boolean defaultSocket =

@@ -45,6 +45,8 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
         PAUSED,
         /** Of the directory that has last changed this host. */
         REVISION,
+        /** The other run that has this host's lock. */
+        HOLDER,
         VERSION,
         DATA_VERSION,
         SYSTEM_ID

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 record Ssh(SshConnections connections, Path configDir, Duration timeout) {
     private static final Pattern FACT = Pattern.compile("(?m)^fact (\\w+) (\\S*)$");
 
+    private static final String FINISHED = "fact finished ";
+
     /** For a function that can take longer, such as a backup. */
     Ssh withTimeout(Duration longer) {
         return new Ssh(connections, configDir, longer);
@@ -41,9 +43,40 @@ record Ssh(SshConnections connections, Path configDir, Duration timeout) {
      */
     Map<String, String> call(
             String host, List<String> scripts, String function, List<String> arguments) {
+        String script = script(scripts, function, arguments) + " </dev/null\n";
+        return facts(host, () -> connections.run(host, script, timeout));
+    }
+
+    /** A function that has reported its facts, and runs on until the input of this process ends. */
+    record Running(Process process, Map<String, String> facts) {}
+
+    /** Like {@link #call}, but the function gets the rest of the standard input. */
+    Running start(String host, String function, List<String> arguments) {
+        Process shell;
+        try {
+            shell = connections.shell(host);
+        } catch (IOException e) {
+            throw failure(host, ErrorText.of(e), e);
+        }
+        String script = script(List.of(), function, arguments) + "\n";
+        try {
+            return new Running(
+                    shell,
+                    facts(host, () -> SshConnections.readUntil(shell, script, FINISHED, timeout)));
+        } catch (StepFailure e) {
+            shell.destroy();
+            throw e;
+        }
+    }
+
+    private interface Output {
+        String read() throws IOException, InterruptedException;
+    }
+
+    private Map<String, String> facts(String host, Output source) {
         String output;
         try {
-            output = connections.run(host, script(scripts, function, arguments), timeout);
+            output = source.read();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StepFailure("interrupted while connecting to " + host, e);
@@ -52,7 +85,7 @@ record Ssh(SshConnections connections, Path configDir, Duration timeout) {
                     e.getCause() instanceof TimeoutException
                             ? "no result after " + timeout.toSeconds() + " s"
                             : ErrorText.of(e);
-            throw new StepFailure("could not run ssh for %s: %s".formatted(host, reason), e);
+            throw failure(host, reason, e);
         }
         Map<String, String> facts = new HashMap<>();
         for (MatchResult fact : FACT.matcher(output).results().toList()) {
@@ -68,6 +101,10 @@ record Ssh(SshConnections connections, Path configDir, Duration timeout) {
         return facts;
     }
 
+    private static StepFailure failure(String host, String reason, Exception cause) {
+        return new StepFailure("could not run ssh for %s: %s".formatted(host, reason), cause);
+    }
+
     /** In braces, so that a call that arrives in part does not run. */
     private String script(List<String> scripts, String function, List<String> arguments) {
         return Stream.concat(Stream.of("host.sh"), scripts.stream())
@@ -76,7 +113,7 @@ record Ssh(SshConnections connections, Path configDir, Duration timeout) {
                 + Scripts.putFile()
                 + Stream.concat(Stream.of(configDir.toString(), function), arguments.stream())
                         .map(word -> "'" + word.replace("'", "'\\''") + "'")
-                        .collect(Collectors.joining(" ", "{ main ", "; exit; } </dev/null\n"));
+                        .collect(Collectors.joining(" ", "{ main ", "; exit; }"));
     }
 
     private static String reason(String output, String host) {

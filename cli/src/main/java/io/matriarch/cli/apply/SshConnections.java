@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -106,6 +108,13 @@ final class SshConnections implements AutoCloseable {
         }
     }
 
+    /** Starts a root shell on a host that has been reached. The caller writes its script. */
+    Process shell(String host) throws IOException {
+        return new ProcessBuilder(command("-T", sharing.get(host), host, ROOT_SHELL))
+                .redirectErrorStream(true)
+                .start();
+    }
+
     /**
      * A shared connection of the operator stays in use, because it can have needed a second factor.
      */
@@ -132,13 +141,49 @@ final class SshConnections implements AutoCloseable {
             throws IOException {
         Process ssh = new ProcessBuilder(command).redirectErrorStream(true).start();
         try {
-            return CompletableFuture.supplyAsync(
-                            () -> exchange(ssh, input), task -> new Thread(task, "ssh").start())
-                    .orTimeout(timeout.toSeconds(), TimeUnit.SECONDS)
-                    .join();
+            return within(timeout, () -> exchange(ssh, input));
         } finally {
             ssh.destroy();
         }
+    }
+
+    /**
+     * Sends a script to a {@link #shell}, and leaves its input open.
+     *
+     * @return the output up to the first line that begins so, or all of it
+     * @throws CompletionException after the timeout
+     */
+    static String readUntil(Process shell, String script, String last, Duration timeout) {
+        return within(
+                timeout,
+                () -> {
+                    send(shell, script);
+                    StringBuilder output = new StringBuilder();
+                    Iterator<String> lines =
+                            shell.inputReader(StandardCharsets.UTF_8).lines().iterator();
+                    for (String line = ""; !line.startsWith(last) && lines.hasNext(); ) {
+                        line = lines.next();
+                        output.append(line).append('\n');
+                    }
+                    return output.toString();
+                });
+    }
+
+    /** False if ssh has exited. Its output says why. */
+    static boolean send(Process ssh, String text) {
+        try {
+            ssh.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+            ssh.getOutputStream().flush();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static <T> T within(Duration timeout, Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, it -> new Thread(it, "ssh").start())
+                .orTimeout(timeout.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     private static Result exchange(Process ssh, String script) {

@@ -72,8 +72,8 @@ facts() {
         [ ! -e "$target/.reload-due" ] || echo yes | fact reload_due
         [ ! -e "$target/.parameters-due" ] || fact parameters_due <"$target/.parameters-due"
         [ ! -e "$target/.paused-by-apply" ] || echo yes | fact paused
-        [ ! -e "$target/.revision" ] || fact revision <"$target/.revision"
     fi
+    [ ! -e "$target/.revision" ] || fact revision <"$target/.revision"
     [ -z "$2" ] || postgres_facts "$@"
 }
 
@@ -82,7 +82,9 @@ postgres_facts() {
     [ ! -e "$2/global/pg_control" ] || is_unfinished_bootstrap "$2" || od -An -N8 -tu8 "$2/global/pg_control" | fact system_id
     user=$(property User)
     if ! is_writable "$2"; then
-        printf '%s' "the user $user cannot write to $existing; create $2 with that owner, and check its parents" | fact error
+        printf '%s' "the user $user cannot write to $existing; create $2 and its parent with that owner" | fact error
+    elif ! is_writable "$(dirname "$2")"; then
+        printf '%s' "the user $user cannot write to $existing, where the daemon keeps files beside $2; give that user this directory, or use a subdirectory as postgresql.data_dir" | fact obstacle
     fi
     if [ "${5#/}" != "$5" ] && ! is_writable "$(dirname "$5")"; then
         printf '%s' "the user $user cannot write $5; create its directory with that owner, or remove postgresql.pgpass from cluster.yml" | fact obstacle
@@ -285,6 +287,21 @@ retire() {
     printf %s "$1" >"$config.removed"
     home=$(getent passwd "$(property User)" | cut -d : -f 6)
     (cd "$target" && rm -f -- "${2:-$home/pgpass}" member.pem "$config.edited" .revision .*-due .paused-by-apply "$config")
+}
+
+# lock HOLDER: keeps other runs out until standard input ends, or has no data for a minute.
+lock() {
+    (umask 022 && mkdir -p "$target")
+    exec 8>>"$target/.apply-lock"
+    if ! flock -n 8; then
+        fact holder <"$target/.apply-lock"
+        return
+    fi
+    printf %s "$1" >"$target/.apply-lock"
+    [ ! -e "$target/.revision" ] || fact revision <"$target/.revision"
+    exec 9<&-
+    echo yes | fact finished
+    while [ -n "$(timeout 60 head -c 1)" ]; do :; done
 }
 
 # mark FILE CONTENT

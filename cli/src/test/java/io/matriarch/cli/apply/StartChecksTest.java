@@ -66,6 +66,17 @@ class StartChecksTest {
         assertThat(outcome(plan, "(" + host + "): the remedy")).isEqualTo(expected);
     }
 
+    @Test
+    void anExistingServerGetsNoAdviceThatKeepsItFromStarting() {
+        loseAllData();
+        cluster.hosts.get("h4").putAll(Map.of("system_id", "7", "obstacle", "mask its unit"));
+
+        assertThat(Planner.plan(cluster.facts(SAME + " d4"), false).obstacles)
+                .singleElement()
+                .asString()
+                .contains("has a database", "leave that server and its service as they are");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "true, '', admin, true, refused",
