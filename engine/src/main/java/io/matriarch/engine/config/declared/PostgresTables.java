@@ -96,7 +96,7 @@ final class PostgresTables {
     private static final String CALLBACKS =
             """
             on_start | text | | reload | Runs after PostgreSQL has started or resumed.
-            on_stop | text | | reload | Runs after PostgreSQL has stopped or was [suspended](fencing.md#a-suspended-primary).
+            on_stop | text | | reload | Runs after the daemon has stopped or [suspended](fencing.md#a-suspended-primary) PostgreSQL.
             on_restart | text | | reload | Runs after PostgreSQL has restarted.
             on_reload | text | | reload | Runs after the configuration has been reloaded.
             on_role_change | text | | reload | Runs after a promotion or a demotion.

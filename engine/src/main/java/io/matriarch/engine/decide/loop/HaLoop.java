@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.loop;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.rules.StandbyCluster;
+import io.matriarch.engine.decide.rules.Suspensions;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
@@ -65,6 +66,7 @@ public final class HaLoop {
                 .then(memory -> Requests.admitOwnRestart(s.withMemory(memory), restartReasons))
                 .then(memory -> PlannedStop.resumePoolers(s.withMemory(memory)))
                 .then(memory -> decide(s.withMemory(memory)))
+                .then(memory -> askStandbys(s.withMemory(memory)))
                 .then(WalOffers::refuseUnlessStarted);
     }
 
@@ -73,6 +75,11 @@ public final class HaLoop {
         return decision.has(Effect.Start.class) && !StandbyCluster.keepsOldConfiguration(s)
                 ? Step.of(s.memory(), new Effect.Configure()).then(any -> Step.of(decision))
                 : Step.of(decision);
+    }
+
+    /** In any state, because a slow DCS can delay the lease while the reads still succeed. */
+    private static Step askStandbys(Situation s) {
+        return Step.of(s.memory(), Suspensions.askStandbys(s).stream().toArray(Effect[]::new));
     }
 
     private static Memory poolersPaused(Memory memory, Event.PoolersPaused e) {

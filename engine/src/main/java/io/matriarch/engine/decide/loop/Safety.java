@@ -34,7 +34,7 @@ public final class Safety {
     static final List<Rule> RULES = List.of(
         rule(101, "The leader lease is about to expire and has not been renewed: suspend or stop PostgreSQL",
             s -> !s.fencing() && s.mayTakeWrites() && isLeaseEnding(s),
-            s -> suspendOrStop(s, NO_DCS, fenceBeforeExpiry(s))).unlessInMaintenance(),
+            s -> suspendOrStop(s, NO_DCS + lateness(s), fenceBeforeExpiry(s))).unlessInMaintenance(),
         rule(102, "PostgreSQL is being fenced: wait until it has stopped",
             Situation::fencing,
             s -> say(s, "waiting for PostgreSQL to stop (fencing in progress)")),
@@ -115,9 +115,22 @@ public final class Safety {
     }
 
     private static Move suspendOrStop(Situation s, String reason, Effect stop) {
-        return Suspensions.isAllowed(s)
-                ? Suspensions.begin(s, "suspending PostgreSQL because " + reason)
-                : demote(s, reason).then(stop);
+        if (Suspensions.isAllowed(s)) {
+            return Suspensions.begin(s, "suspending PostgreSQL because " + reason);
+        }
+        String address =
+                "; with a virtual IP address, PostgreSQL is suspended only if a majority of the servers has just responded";
+        return demote(s, Suspensions.isPreventedByAddress(s) ? reason + address : reason)
+                .then(stop);
+    }
+
+    /** The guardian has then acted first, and the DCS may have been reachable. */
+    private static String lateness(Situation s) {
+        long seconds = Duration.ofNanos(s.now() - s.lease().stopAt()).toSeconds();
+        return seconds < 1 || !s.lease().held()
+                ? ""
+                : ", or the daemon was paused: it acts %d s late, so see the guardian's log lines"
+                        .formatted(seconds);
     }
 
     /** Patroni's two texts: one when the demotion begins, one when writes have stopped. */

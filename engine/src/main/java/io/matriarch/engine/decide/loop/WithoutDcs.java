@@ -11,7 +11,6 @@ import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.rules.Reasons;
 import io.matriarch.engine.decide.rules.Rule;
 import io.matriarch.engine.decide.rules.StandbyCluster;
-import io.matriarch.engine.decide.rules.Suspensions;
 import io.matriarch.engine.decide.state.BootstrapMemory.Initializing;
 import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.decide.state.Situation;
@@ -81,8 +80,8 @@ final class WithoutDcs {
         String message =
                 "DCS is not accessible; accepting writes for less than " + (seconds + 1) + " s";
         String objection = s.lease().acknowledgements().objection();
-        Move move = say(s, objection.isEmpty() ? message : message + ", because " + objection);
-        return Suspensions.prepare(s, move.lookAgainSoon());
+        return say(s, objection.isEmpty() ? message : message + ", because " + objection)
+                .lookAgainSoon();
     }
 
     /** Only a server that has run in the cluster before. */

@@ -51,9 +51,18 @@ public final class Suspensions {
 
     /** Whether the fencing deadline suspends this primary. Otherwise it is shut down. */
     public static boolean isAllowed(Situation s) {
+        return isPossible(s) && (s.suspended() || mayGiveUpAddress(s));
+    }
+
+    /** Whether only its virtual IP address keeps this primary from being suspended. */
+    public static boolean isPreventedByAddress(Situation s) {
+        return s.me().hasVirtualIp() && isPossible(s) && !isAllowed(s);
+    }
+
+    private static boolean isPossible(Situation s) {
         return s.settings().hasShortLease()
                 && s.me().usePgRewind()
-                && (s.suspended() || isSettledPrimary(s) && mayGiveUpAddress(s))
+                && (s.suspended() || isSettledPrimary(s))
                 && !isBeingStopped(s)
                 && s.term().filter(term -> isOwnTermOfMatriarch(s, term)).isPresent();
     }
@@ -71,42 +80,54 @@ public final class Suspensions {
 
     /**
      * The virtual IP address leaves a suspended primary, so its clients get no error from a kill.
-     * Such a primary is suspended only if the DCS has failed, and not its own network or daemon.
+     * Such a primary is suspended only if its lease is late although its standbys respond to it.
      */
     private static boolean mayGiveUpAddress(Situation s) {
-        return !s.me().hasVirtualIp() || isMajority(s, other -> respondedWithoutDcs(s, other));
+        return !s.me().hasVirtualIp() || isMajority(s, other -> respondedDespiteLease(s, other));
     }
 
-    private static boolean respondedWithoutDcs(Situation s, Member other) {
-        return s.silentSince().isPresent()
-                && Optional.ofNullable(s.servers().get(other.name()))
-                        .filter(answer -> answer.askedAt() - s.silentSince().getAsLong() >= 0)
-                        .flatMap(ServerAnswer::state)
-                        .equals(Optional.of(ServerState.STANDBY));
+    /** A renewal is due after at most a third of the lease, and takes a moment. */
+    private static Optional<Long> lateAt(Situation s) {
+        return s.lease().renewedAt().map(at -> at + s.lease().effectiveTtl().toNanos() * 2 / 5);
     }
 
-    /** While the DCS is unreachable, finds out whether the primary may give its address up. */
-    public static Move prepare(Situation s, Move move) {
-        if (!s.settings().hasShortLease() || mayGiveUpAddress(s)) {
-            return move;
+    private static Optional<ServerAnswer> answerSinceLate(Situation s, Member other) {
+        return Optional.ofNullable(s.servers().get(other.name()))
+                .filter(answer -> lateAt(s).filter(at -> answer.askedAt() - at >= 0).isPresent());
+    }
+
+    private static boolean respondedDespiteLease(Situation s, Member other) {
+        return answerSinceLate(s, other)
+                .flatMap(ServerAnswer::state)
+                .equals(Optional.of(ServerState.STANDBY));
+    }
+
+    /** The requests that show, before the fencing deadline, whether the address may be given up. */
+    public static Optional<Effect> askStandbys(Situation s) {
+        if (lateAt(s).filter(at -> s.now() - at >= 0).isEmpty() || !isPreventedByAddress(s)) {
+            return Optional.empty();
         }
-        Answers answers = new Answers(s, Answers.FRESH);
-        return askServers(
+        long due = s.now() - Candidacy.LEADERLESS.toNanos();
+        return probeServers(
                 s,
-                move,
                 other ->
-                        !respondedWithoutDcs(s, other)
-                                && answers.freshOfServer(other.name()).isEmpty());
+                        !respondedDespiteLease(s, other)
+                                && answerSinceLate(s, other)
+                                        .filter(
+                                                it ->
+                                                        it.state().isEmpty()
+                                                                || it.askedAt() - due >= 0)
+                                        .isEmpty());
     }
 
-    private static Move askServers(Situation s, Move move, Predicate<Member> needed) {
+    private static Optional<Effect> probeServers(Situation s, Predicate<Member> needed) {
         Set<String> servers =
                 others(s).stream()
                         .filter(needed)
                         .map(Member::name)
                         .filter(name -> s.serverAddress(name).isPresent())
                         .collect(Collectors.toSet());
-        return servers.isEmpty() ? move : move.then(new Effect.ProbeServers(servers));
+        return servers.isEmpty() ? Optional.empty() : Optional.of(new Effect.ProbeServers(servers));
     }
 
     /** The daemon has other plans for this server, which a suspension would block. */
@@ -214,7 +235,9 @@ public final class Suspensions {
                         Duration.ofNanos(Math.max(0, budget)));
         Set<String> daemons = new Answers(s, Candidacy.LEADERLESS).missing(others(s));
         Move asking = move.then(suspend).probing(new Check.Ask(daemons));
-        return askServers(s, asking, other -> needsServerProbe(s, other));
+        return probeServers(s, other -> needsServerProbe(s, other))
+                .map(asking::then)
+                .orElse(asking);
     }
 
     /** With embedded Raft, a daemon that is down or slow can be the reason for the suspension. */

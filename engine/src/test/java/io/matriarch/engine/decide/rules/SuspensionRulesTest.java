@@ -14,6 +14,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,9 +77,7 @@ class SuspensionRulesTest {
                 row(101, "a long lease stops it", expiring().configured("short_ttl", 30), Effect.Fence.class),
                 row(101, "so does a member that cannot be rewound", expiring().withoutRewind(), Effect.Fence.class),
                 row(101, "and one that is shutting down", expiring().ordered(new Order.Shutdown()), Effect.Fence.class),
-                row(351, "with a virtual address, it first asks the standbys", expiring().leaseProvenBefore(Duration.ZERO).withVirtualIp(), Effect.ProbeServers.class),
-                row(351, "but not again", expiring().leaseProvenBefore(Duration.ZERO).withVirtualIp().server("b", ServerState.STANDBY), Void.class),
-                row(101, "their responses allow the suspension", expiring().withVirtualIp().server("b", ServerState.STANDBY), Effect.Suspend.class),
+                row(101, "with a virtual address, the standbys must respond", expiring().withVirtualIp().server("b", ServerState.STANDBY), Effect.Suspend.class),
                 row(101, "an isolated primary closes its sessions while it has the address",
                         expiring().withVirtualIp().server("b", ServerState.UNKNOWN).server("c", ServerState.UNKNOWN), Effect.Fence.class),
                 row(92, "a late refusal does not stop it", leader().primary().leaseRefused().remembering(memory(true, 1)), Effect.Suspend.class),
@@ -114,6 +113,27 @@ class SuspensionRulesTest {
     @MethodSource("rows")
     void leadsToItsRule(int rule, String why, Situations situation, Class<?> effect) {
         EveryRuleTest.assertLeads(rule, situation, effect);
+    }
+
+    /** The reads can still succeed. */
+    @Test
+    void aPrimaryWithAVirtualAddressAsksItsStandbysWhenItsLeaseIsLate() {
+        Situations primary = leader().primary().ledBy("a").withVirtualIp();
+        assertThat(Suspensions.askStandbys(primary.leaseProvenBefore(Duration.ZERO).now()))
+                .isEmpty();
+
+        primary.leaseProvenBefore(Duration.ofSeconds(15));
+        assertThat(Suspensions.askStandbys(primary.now()))
+                .contains(new Effect.ProbeServers(Set.of("b", "c")));
+        assertThat(Suspensions.askStandbys(primary.server("b", ServerState.STANDBY).now()))
+                .isEmpty();
+    }
+
+    @Test
+    void theLogSaysWhyAPrimaryIsNotSuspendedOrSuspendedLate() {
+        assertThat(expiring().withVirtualIp().decide().message()).contains("virtual IP address");
+        assertThat(expiring().leaseProvenBefore(Duration.ofSeconds(40)).decide().message())
+                .contains("the daemon was paused: it acts 16 s late");
     }
 
     @Test
