@@ -89,6 +89,7 @@ class GeneratedClusterTest {
             runsFailingSqlOnce();
             takesBackRulesThatLockOutTheDaemon();
             refusesASecondRunUntilTheFirstIsKilled();
+            aDryRunWithoutALeaderHasAnUnknownResult();
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
             assertThat(run("matriarchctl -c demo/matriarchctl.yml reload demo --force"))
                     .contains("Reload request received");
@@ -150,6 +151,13 @@ class GeneratedClusterTest {
         assertThat(run("matriarchctl apply demo --force")).contains("Success");
         assertThat(run("! matriarchctl apply copy --force"))
                 .contains("another copy of this directory has changed the cluster");
+    }
+
+    /** The stub of systemctl says that the daemon is stopped. */
+    private void aDryRunWithoutALeaderHasAnUnknownResult() throws Exception {
+        String dryRun = "matriarchctl apply demo --dry-run || echo exit code $?";
+        assertThat(run("mv pid running; echo 0 >pid; " + dryRun + "; mv running pid"))
+                .contains("unknown and unchecked", "exit code 4");
     }
 
     /** Only a failed login may make host.sh try the next password. */

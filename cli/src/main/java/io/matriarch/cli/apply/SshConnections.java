@@ -169,14 +169,12 @@ final class SshConnections implements AutoCloseable {
                 });
     }
 
-    /** False if ssh has exited. Its output says why. */
-    static boolean send(Process ssh, String text) {
+    static void send(Process ssh, String text) {
         try {
             ssh.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
             ssh.getOutputStream().flush();
-            return true;
         } catch (IOException _) {
-            return false;
+            // ssh has exited, which its output and its process show.
         }
     }
 

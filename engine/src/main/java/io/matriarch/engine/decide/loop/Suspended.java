@@ -53,7 +53,7 @@ final class Suspended {
 
     private static Optional<String> reasonToGiveUp(Situation s) {
         if (Suspensions.isBeingStopped(s)) {
-            return Optional.of("the daemon was told to stop");
+            return Optional.of("the daemon was told to stop it");
         }
         if (duration(s).compareTo(Suspensions.limit(s).plus(Suspensions.patience(s))) >= 0) {
             return Optional.of("it could not be resumed in time");
