@@ -87,7 +87,7 @@ final class HostLocks implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         timer.shutdownNow();
         for (Process shell : shells) {
             try {
@@ -95,6 +95,8 @@ final class HostLocks implements AutoCloseable {
                 shell.waitFor(RELEASE);
             } catch (IOException _) {
                 // The shell has exited, and has released its lock.
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
             } finally {
                 shell.destroy();
             }
