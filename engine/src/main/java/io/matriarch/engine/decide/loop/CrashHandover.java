@@ -90,7 +90,8 @@ final class CrashHandover {
         if (s.namesOtherLeader()) {
             return memory.withLimitedSince(OptionalLong.empty());
         }
-        return CrashReleases.published(s).isPresent()
+        // A leader that gets its lease back may never read its own release.
+        return CrashReleases.published(s).isPresent() || s.memory().crash().isAt(Stage.RELEASED)
                 ? memory.withLimitedSince(OptionalLong.of(s.now()))
                 : memory;
     }

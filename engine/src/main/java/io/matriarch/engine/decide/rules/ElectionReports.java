@@ -83,7 +83,9 @@ public final class ElectionReports {
                         || refusesDaemon;
         boolean underWay = s.action().isPresent() || s.local().postmasterAlive();
         // Also in maintenance mode: another member can see its end first, and run the election.
-        boolean willStart = s.view().isPresent() || wasSuspended;
+        // In that mode, a member that cannot read the DCS starts nothing that would show here.
+        boolean willStart =
+                s.view().isPresent() || wasSuspended || Maintenance.isConfigured(s.settings());
         return s.myWal().isEmpty()
                 && s.local().systemId().isPresent()
                 && (underWay || willStart)
