@@ -43,7 +43,7 @@ final class ChosenCells {
                     lostPrimary(new NetworkFault.PacketLoss(), REPLICA, PRIMARY),
                     new Cell(pair(SLOW_VOTER, REPLICA, POWER_LOSS), SYNC, PRIMARY)
                             .with(Limits.SAME_PRIMARY),
-                    // A Raft election beside the slow voter outlasts the lease, as the manual says.
+                    // A Raft election beside the slow voter can outlast the lease.
                     new Cell(pair(SLOW_VOTER, REPLICA, POWER_LOSS), SYNC, SYNC)
                             .with(Limits.ANY_PRIMARY));
 
