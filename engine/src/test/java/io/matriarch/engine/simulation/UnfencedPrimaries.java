@@ -126,7 +126,7 @@ final class UnfencedPrimaries implements Observer {
             } else if (server.isOrWasPrimary() || server.isBeingPromoted()) {
                 if (!node.guardian().isArmed() && wasLastToldToPause(node)) {
                     reasons.put(node, Assumption.MAINTENANCE_MODE);
-                    if (isBehindAnotherTimeline(server)) {
+                    if (server.isOrWasPrimary() && isBehindAnotherTimeline(server)) {
                         deposed.add(node);
                     }
                 } else if (!node.guardian().isInstalled() && !node.isDaemonRunning()) {
