@@ -203,7 +203,7 @@ final class LoopDriver implements Loop {
         boolean leading = lease.status().isValid(scheduler.nanos());
         Optional<RunningAction> action = inputs.actions.running();
         Upkeep.Tasks tasks = Upkeep.after(s, action.isPresent(), leading, lease.isLeftToExpire());
-        inputs.peers.expect(memory.election().leaseWatch().expiry(s));
+        inputs.peers.expect(Upkeep.leaderExpiry(s));
         books.afterCycle(s, tasks, action, exit.isPresent());
         if (books.owesStatus(s, leading)) {
             lease.send(new LeaseEvent.RenewSoon());

@@ -1,6 +1,6 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.state.LeaseWatch.Expiry;
+import io.matriarch.engine.model.LeaseExpiry;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.port.PeerPort;
@@ -33,7 +33,7 @@ final class OverdueLeader {
     }
 
     /** Call after each cycle. Without an expiry the requests end, but their results stay. */
-    void expect(Optional<Expiry> expiry) {
+    void expect(Optional<LeaseExpiry> expiry) {
         if (expiry.isEmpty()) {
             current.ifPresent(requests -> requests.next.cancel());
         } else if (current.filter(it -> it.expiry.earliest() == expiry.get().earliest())
@@ -65,7 +65,7 @@ final class OverdueLeader {
 
     /** The requests for one expected expiry. */
     private final class Requests {
-        final Expiry expiry;
+        final LeaseExpiry expiry;
         Scheduler.Cancellable next;
 
         /** When the last request has timed out; empty after any other result. */
@@ -73,7 +73,7 @@ final class OverdueLeader {
 
         OptionalLong serverFailed = OptionalLong.empty();
 
-        Requests(Expiry expiry) {
+        Requests(LeaseExpiry expiry) {
             this.expiry = expiry;
             long wait = expiry.earliest() - timeout.toNanos() - scheduler.nanos();
             next = scheduler.after(Duration.ofNanos(Math.max(0, wait)), this::send);

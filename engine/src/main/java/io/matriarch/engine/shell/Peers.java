@@ -1,9 +1,9 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.state.LeaseWatch;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.ServerAnswer;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.LeaseExpiry;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.port.PeerPort;
@@ -59,7 +59,7 @@ final class Peers {
     }
 
     /** See {@link OverdueLeader#expect}. */
-    void expect(Optional<LeaseWatch.Expiry> expiry) {
+    void expect(Optional<LeaseExpiry> expiry) {
         overdue.expect(expiry);
     }
 

@@ -2,7 +2,7 @@ package io.matriarch.engine.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.decide.state.LeaseWatch.Expiry;
+import io.matriarch.engine.model.LeaseExpiry;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
@@ -34,7 +34,7 @@ class OverdueLeaderTest implements PeerPort {
     void seeARenewal() {
         long earliest = lane.nanos() + Duration.ofSeconds(10).toNanos();
         long latest = earliest + Duration.ofSeconds(10).toNanos();
-        peers.expect(Optional.of(new Expiry(LEADER, earliest, latest)));
+        peers.expect(Optional.of(new LeaseExpiry(LEADER, earliest, latest)));
     }
 
     @Test

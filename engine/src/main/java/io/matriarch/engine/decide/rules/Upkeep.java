@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.LeaseExpiry;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
@@ -63,6 +64,11 @@ public final class Upkeep {
                 && !StandbyCluster.keepsOldConfiguration(s)
                 && !savesTerm
                 && !Handovers.hasJustFreedLease(s);
+    }
+
+    /** When to ask the leader whether its host is lost; empty if that is left to the election. */
+    public static Optional<LeaseExpiry> leaderExpiry(Situation s) {
+        return s.memory().election().leaseWatch().expiry(s);
     }
 
     /** PostgreSQL cannot start to make commits wait while it runs an immediate checkpoint. */

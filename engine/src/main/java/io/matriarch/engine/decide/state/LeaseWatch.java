@@ -2,7 +2,7 @@ package io.matriarch.engine.decide.state;
 
 import io.matriarch.engine.decide.lease.LeaseStatus;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.LeaseExpiry;
 import io.matriarch.engine.model.Term;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
@@ -31,9 +31,6 @@ public record LeaseWatch(
         boolean dcsBehind,
         OptionalLong freeSince,
         Map<String, Long> endedEarly) {
-
-    /** The lease of this member expires within these times, unless it is renewed unseen. */
-    public record Expiry(Member leader, long earliest, long latest) {}
 
     /** Nothing has been seen. A lease that is found free may have ended a moment ago. */
     public static final LeaseWatch START = freeSince(OptionalLong.empty());
@@ -92,7 +89,7 @@ public record LeaseWatch(
      * When the short lease of another member expires. A renewal shows only if it changes a key,
      * which it does while clients write. Only a cluster without writes thus misses an expiry.
      */
-    public Optional<Expiry> expiry(Situation s) {
+    public Optional<LeaseExpiry> expiry(Situation s) {
         if (!s.settings().hasShortLease() || renewedAfter.isEmpty()) {
             return Optional.empty();
         }
@@ -103,7 +100,7 @@ public record LeaseWatch(
                 .or(s::lastView)
                 .flatMap(ClusterView::leaderMember)
                 .filter(leader -> !s.isThisMember(leader.name()) && leader.apiUrl().isPresent())
-                .map(leader -> new Expiry(leader, earliest, earliest + lease));
+                .map(leader -> new LeaseExpiry(leader, earliest, earliest + lease));
     }
 
     /** A lease that ended when it was first seen free could still be valid on its holder. */
