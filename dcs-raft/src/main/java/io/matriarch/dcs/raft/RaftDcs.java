@@ -62,12 +62,12 @@ final class RaftDcs implements Dcs {
     private final Wire wire;
     private final Submission log;
     private final ScopeWatch watch;
-    private final OwnMemberKey ownKey = new OwnMemberKey();
 
     /** What a blind write may find; a wrong guess costs a request. */
     private final Map<EntryKind, Version> seen = new ConcurrentHashMap<>();
 
     private volatile DcsSettings settings;
+    private volatile Optional<Lease> lastLease = Optional.empty();
 
     private RaftDcs(
             DcsConfig config,
@@ -137,7 +137,6 @@ final class RaftDcs implements Dcs {
         if (wanted.equals(scope)) {
             seen.keySet().retainAll(entries.keySet());
             entries.forEach((kind, entry) -> seen.put(kind, entry.version()));
-            ownKey.read(member.map(members::get), sentAt);
         }
         return new Snapshot(entries, members, sentAt);
     }
@@ -179,9 +178,9 @@ final class RaftDcs implements Dcs {
         Submission.Result result = log.write(claim, what, deadline);
         if (result.reply() instanceof Reply.Granted granted) {
             long until = result.sentAt() + ttl.toNanos();
-            ownKey.renewed(until);
-            return Outcome.applied(
-                    new Lease(name, granted.epoch(), until, version(granted.version())));
+            Lease lease = new Lease(name, granted.epoch(), until, version(granted.version()));
+            lastLease = Optional.of(lease);
+            return Outcome.applied(lease);
         }
         return refused(what, result.reply());
     }
@@ -215,19 +214,20 @@ final class RaftDcs implements Dcs {
         String what = "write the member key";
         member();
         refuseTooLarge(what, me.value());
-        String text = me.value().text();
-        Optional<Duration> needed = ownKey.ttlOfWrite(text, settings, ticker.nanos());
-        if (needed.isEmpty()) {
-            return Outcome.done();
-        }
-        long ttl = needed.get().toNanos();
-        Submission.Result result =
-                log.write(new Command.Touch(scope.path(), me.name(), ttl, text), what, deadline);
-        if (!(result.reply() instanceof Reply.Done done)) {
-            return refused(what, result.reply());
-        }
-        ownKey.wrote(text, version(done.version()), result.sentAt() + ttl);
-        return Outcome.done();
+        Command.Touch touch =
+                new Command.Touch(scope.path(), me.name(), keyTtl().toNanos(), me.value().text());
+        return done(what, touch, deadline);
+    }
+
+    /**
+     * An election waits for a former leader whose member key outlasts its lease. So a write does
+     * not extend the session while the renewals keep it. See decision 0068.
+     */
+    private Duration keyTtl() {
+        Duration half = settings.ttl().dividedBy(2);
+        long needed = ticker.nanos() + settings.loopWait().plus(half).toNanos();
+        boolean kept = lastLease.filter(lease -> lease.validUntil() - needed >= 0).isPresent();
+        return kept ? half : settings.ttl();
     }
 
     private Outcome<Outcome.Done> done(String what, Command command, Deadline deadline) {
