@@ -3,7 +3,7 @@ package io.matriarch.engine.decide.loop;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.rules.StandbyCluster;
-import io.matriarch.engine.decide.rules.Suspensions;
+import io.matriarch.engine.decide.rules.VirtualIpSuspension;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
@@ -79,7 +79,8 @@ public final class HaLoop {
 
     /** In any state, because a slow DCS can delay the lease while the reads still succeed. */
     private static Step askStandbys(Situation s) {
-        return Step.of(s.memory(), Suspensions.askStandbys(s).stream().toArray(Effect[]::new));
+        return Step.of(
+                s.memory(), VirtualIpSuspension.askStandbys(s).stream().toArray(Effect[]::new));
     }
 
     private static Memory poolersPaused(Memory memory, Event.PoolersPaused e) {

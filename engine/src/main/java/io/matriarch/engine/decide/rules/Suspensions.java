@@ -51,7 +51,7 @@ public final class Suspensions {
 
     /** Whether the fencing deadline suspends this primary. Otherwise it is shut down. */
     public static boolean isAllowed(Situation s) {
-        return isPossible(s) && (s.suspended() || mayGiveUpAddress(s));
+        return isPossible(s) && (s.suspended() || VirtualIpSuspension.mayGiveUpAddress(s));
     }
 
     /** Whether only its virtual IP address keeps this primary from being suspended. */
@@ -78,49 +78,7 @@ public final class Suspensions {
                 && Maintenance.allowsFencing(s);
     }
 
-    /**
-     * The virtual IP address leaves a suspended primary, so its clients get no error from a kill.
-     * Such a primary is suspended only if its lease is late although its standbys respond to it.
-     */
-    private static boolean mayGiveUpAddress(Situation s) {
-        return !s.me().hasVirtualIp() || isMajority(s, other -> respondedDespiteLease(s, other));
-    }
-
-    /** A renewal is due after at most a third of the lease, and takes a moment. */
-    private static Optional<Long> lateAt(Situation s) {
-        return s.lease().renewedAt().map(at -> at + s.lease().effectiveTtl().toNanos() * 2 / 5);
-    }
-
-    private static Optional<ServerAnswer> answerSinceLate(Situation s, Member other) {
-        return Optional.ofNullable(s.servers().get(other.name()))
-                .filter(answer -> lateAt(s).filter(at -> answer.askedAt() - at >= 0).isPresent());
-    }
-
-    private static boolean respondedDespiteLease(Situation s, Member other) {
-        return answerSinceLate(s, other)
-                .flatMap(ServerAnswer::state)
-                .equals(Optional.of(ServerState.STANDBY));
-    }
-
-    /** The requests that show, before the fencing deadline, whether the address may be given up. */
-    public static Optional<Effect> askStandbys(Situation s) {
-        if (lateAt(s).filter(at -> s.now() - at >= 0).isEmpty() || !isPreventedByAddress(s)) {
-            return Optional.empty();
-        }
-        long due = s.now() - Candidacy.LEADERLESS.toNanos();
-        return probeServers(
-                s,
-                other ->
-                        !respondedDespiteLease(s, other)
-                                && answerSinceLate(s, other)
-                                        .filter(
-                                                it ->
-                                                        it.state().isEmpty()
-                                                                || it.askedAt() - due >= 0)
-                                        .isEmpty());
-    }
-
-    private static Optional<Effect> probeServers(Situation s, Predicate<Member> needed) {
+    static Optional<Effect> probeServers(Situation s, Predicate<Member> needed) {
         Set<String> servers =
                 others(s).stream()
                         .filter(needed)
@@ -221,7 +179,7 @@ public final class Suspensions {
     }
 
     /** Whether this member and those that meet the condition are more than half of all. */
-    private static boolean isMajority(Situation s, Predicate<Member> condition) {
+    static boolean isMajority(Situation s, Predicate<Member> condition) {
         Set<Member> others = others(s);
         return 2 * (others.stream().filter(condition).count() + 1) > others.size() + 1;
     }

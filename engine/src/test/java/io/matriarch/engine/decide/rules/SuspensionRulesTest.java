@@ -119,13 +119,13 @@ class SuspensionRulesTest {
     @Test
     void aPrimaryWithAVirtualAddressAsksItsStandbysWhenItsLeaseIsLate() {
         Situations primary = leader().primary().ledBy("a").withVirtualIp();
-        assertThat(Suspensions.askStandbys(primary.leaseProvenBefore(Duration.ZERO).now()))
+        assertThat(VirtualIpSuspension.askStandbys(primary.leaseProvenBefore(Duration.ZERO).now()))
                 .isEmpty();
 
         primary.leaseProvenBefore(Duration.ofSeconds(15));
-        assertThat(Suspensions.askStandbys(primary.now()))
+        assertThat(VirtualIpSuspension.askStandbys(primary.now()))
                 .contains(new Effect.ProbeServers(Set.of("b", "c")));
-        assertThat(Suspensions.askStandbys(primary.server("b", ServerState.STANDBY).now()))
+        assertThat(VirtualIpSuspension.askStandbys(primary.server("b", ServerState.STANDBY).now()))
                 .isEmpty();
     }
 
