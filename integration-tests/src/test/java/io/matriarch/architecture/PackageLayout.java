@@ -25,7 +25,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "postgres",
                             "os sql wal server conf slots lifecycle archive rewind replication clone bootstrap"
                                     + " monitor diagnostics pooler procedure upgrade restore .",
-                            "LocalPostgres LocalPostgresSetup DynamicCache InstalledVersion DirectoryLock RunningServer StartupGuard Poolers LocalProcedures ProcedureCluster MemberUpgrade UpgradeCluster MemberRestore RestoreCluster BackupMonitor BackgroundCheck DaemonFile NotifySocket"),
+                            "LocalPostgres LocalPostgresSetup DynamicCache InstalledVersion DirectoryLock RunningServer StartupGuard Poolers LocalProcedures ProcedureCluster MemberUpgrade UpgradeCluster MemberRestore RestoreCluster BackupMonitor BackgroundCheck DaemonFile NotifySocket StoredDatabase PostmasterFile Commands FileTrees ProcFs PortHolder"),
                     of(
                             "cli",
                             "terminal client view generate option flow maintenance upgrade restore apply command .",

@@ -1,5 +1,7 @@
 package io.matriarch.postgres;
 
+import org.awaitility.Awaitility;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.server.LoopbackPorts;
@@ -465,6 +467,22 @@ public final class Node implements AutoCloseable {
         done.orTimeout(60, TimeUnit.SECONDS).join();
         postgres.close();
         lane.executor.shutdownNow();
+        if (!callbacks.isEmpty()) {
+            awaitCallbacks();
+        }
+    }
+
+    /** A callback that outlives the test would write into a directory that is being deleted. */
+    private void awaitCallbacks() {
+        Awaitility.await()
+                .during(Duration.ofMillis(300))
+                .until(
+                        () ->
+                                ProcessHandle.current()
+                                        .children()
+                                        .flatMap(child -> child.info().arguments().stream())
+                                        .flatMap(Stream::of)
+                                        .noneMatch(callbacks::containsKey));
     }
 
     /** The decision lane of the test. */

@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Marker;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterDirectory;
@@ -97,7 +99,7 @@ public record Apply(
         try (SshConnections connections =
                 SshConnections.of(cluster, options.ssh(), surroundings.nap())) {
             return planAndRun(
-                    new Ssh(connections, cluster.configDir(), options.timeout()), renewal, true);
+                    new Ssh(connections, cluster, options.timeout()), renewal, true);
         }
     }
 
@@ -196,8 +198,8 @@ public record Apply(
         Console console = surroundings.console();
         // The client loads its TLS files at the first request, after they were written.
         String config = facts.files().contents().get(ClusterDirectory.CTL_CONFIG);
-        try (ClusterClient client = new ClusterClient(config, cluster.usesRaft(), console);
-                HostLocks locks = new HostLocks(ssh)) {
+        try (ClusterClient client = new ClusterClient(config, cluster.usesRaft(), console)) {
+HostLocks locks = new HostLocks(ssh);
             List<HostFacts> hosts = facts.nodes().stream().map(Node::host).toList();
             if (plan.affectsCluster() && !locks.acquire(hosts, directory.path())) {
                 return Result.OUTDATED;
@@ -211,7 +213,7 @@ public record Apply(
                         Revision.after(
                                 Stream.concat(directory.revision().stream(), facts.revisions()));
                 directory.record(Revision.FILE, next.text());
-                runner.call(facts.nodes(), "mark", ".revision", next.text());
+                runner.call(facts.nodes(), MemberRequest.Mark.of(Marker.REVISION, next.text()));
             }
             for (int i = 0; i < plan.steps.size(); i++) {
                 console.line(

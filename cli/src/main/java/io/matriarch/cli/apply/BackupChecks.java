@@ -1,6 +1,6 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.BackupHost.Fact;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ConfigFile;

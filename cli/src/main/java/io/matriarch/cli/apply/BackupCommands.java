@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.BackupRequest;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterDirectory;
@@ -43,7 +44,7 @@ public record BackupCommands(
                                 ctlConfig(), cluster.usesRaft(), surroundings.console())) {
             String host =
                     BackupSteps.backupHost(cluster, section.repository(), awaitPrimary(client));
-            Ssh ssh = new Ssh(connections, cluster.configDir(), BackupSteps.BACKUP_TIMEOUT);
+            Ssh ssh = new Ssh(connections, cluster, BackupSteps.BACKUP_TIMEOUT);
             RepositoryListing before = list(ssh.withTimeout(LIST_TIMEOUT), host);
             if (before.running()) {
                 throw new StepFailure(
@@ -56,12 +57,7 @@ public record BackupCommands(
                                     .formatted(full ? "full" : "differential", host));
             RepositoryListing listing =
                     RepositoryListing.of(
-                            BackupHost.call(
-                                    ssh,
-                                    cluster,
-                                    host,
-                                    "take_now",
-                                    before.backupOptions(full ? "full" : "diff")));
+                            ssh.call(host, new BackupRequest.TakeBackup(List.of(before.backupOptions(full ? "full" : "diff")))));
             surroundings.console().line(listing.describeNewest());
             return listing.newest().orElseThrow().damaged() ? Verdict.REFUSED : Verdict.DONE;
         } catch (StepFailure e) {
@@ -98,7 +94,7 @@ public record BackupCommands(
         List<String> errors = new ArrayList<>();
         try (SshConnections connections =
                 SshConnections.of(cluster, sshOptions, surroundings.nap())) {
-            Ssh ssh = new Ssh(connections, cluster.configDir(), LIST_TIMEOUT);
+            Ssh ssh = new Ssh(connections, cluster, LIST_TIMEOUT);
             for (String host : hosts) {
                 RepositoryListing listing = list(ssh, host);
                 if (listing.error().isEmpty()) {
@@ -115,7 +111,7 @@ public record BackupCommands(
 
     private RepositoryListing list(Ssh ssh, String host) {
         try {
-            return RepositoryListing.of(BackupHost.call(ssh, cluster, host, "list"));
+            return RepositoryListing.of(ssh.call(host, new BackupRequest.ListBackups()));
         } catch (StepFailure e) {
             return RepositoryListing.unreadable(e.getMessage());
         }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterSpec;
 import java.util.List;
 import java.util.Locale;
@@ -8,57 +9,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A host that has or needs backup files, and what {@code backup.sh} has found there.
+ * A host that has or needs backup files, and what the agent has found there.
  *
  * @param name of the member, or else the address
  * @param wanted empty if the host must have no backup files
  */
 record BackupHost(
         String name, String address, Optional<BackupFiles> wanted, Map<String, String> values) {
-    /** The names that {@code backup.sh} uses, in upper case. */
-    enum Fact {
-        UNREACHABLE,
-        /** What is missing on the host, one line for each. */
-        ERROR,
-        /** Of the directory with the backup files. It is the same under each name of the host. */
-        DIRECTORY_ID,
-        /** The location of the repository in the installed files. */
-        REPOSITORY,
-        /** The installed configuration of pgBackRest. */
-        CONFIG,
-        /** The state of the checks of the installed files, until they have passed. */
-        CHECK_DUE,
-        /** The host takes a backup now. */
-        BACKUP_RUNNING,
-        /** The running members that a repository host would no longer back up. */
-        FORMER_MEMBERS,
-        /** The CA of the cluster that a repository host serves under this name. */
-        CLUSTER_CA,
-        /**
-         * The TLS server is stopped or disabled, runs a replaced program, or lacks its directory.
-         */
-        SERVER_DUE,
-        /** The timers that are enabled and running. */
-        TIMERS,
-        VERSION,
-        /** The type of the repository's file system, if that is on a local disk. */
-        LOCAL_DISK,
-        /** The cron tables that mention pgBackRest. */
-        CRON,
-        /** The files of PostgreSQL have an {@code archive_command}. */
-        ARCHIVE_COMMAND
-    }
-
-    /** Calls a function of {@code backup.sh}. */
-    static Map<String, String> call(
-            Ssh ssh, ClusterSpec cluster, String address, String function, String... arguments) {
-        List<String> all =
-                Stream.concat(Stream.of(cluster.name(), function), Stream.of(arguments)).toList();
-        return ssh.call(address, List.of("backup.sh"), "backup", all);
-    }
-
     String get(Fact fact) {
-        return values.getOrDefault(fact.name().toLowerCase(Locale.ROOT), "");
+        return fact.in(values);
     }
 
     boolean has(Fact fact) {

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.apply.BackupSteps.Check;
 import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
@@ -214,7 +215,7 @@ record BackupPlanner(BackupSetup setup) implements SectionPlanner {
     /** An earlier check must not make the hosts forget a later one that has failed. */
     private void addRecorded(Check check, Step step, ApplyPlan plan) {
         List<BackupHost> reachable =
-                setup.wanted.stream().filter(it -> !it.has(BackupHost.Fact.UNREACHABLE)).toList();
+                setup.wanted.stream().filter(it -> !it.has(Fact.UNREACHABLE)).toList();
         boolean superseded = setup.dueCheck().filter(it -> it.compareTo(check) > 0).isPresent();
         plan.add(new BackupSteps.Recorded(check, superseded ? List.of() : reachable, step));
     }

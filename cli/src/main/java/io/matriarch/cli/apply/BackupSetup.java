@@ -1,6 +1,6 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.BackupHost.Fact;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterSpec;
@@ -87,7 +87,7 @@ final class BackupSetup {
         return listing.filter(it -> !it.backups().isEmpty()).isPresent()
                 && (facts.systemId().isEmpty() || !isOfAnotherDatabase())
                 && facts.skipped().isEmpty()
-                && facts.hosts().noneMatch(host -> host.has(HostFacts.Fact.SYSTEM_ID))
+                && facts.hosts().noneMatch(host -> host.has(Fact.SYSTEM_ID))
                 && facts.cluster().outage().isPresent();
     }
 
@@ -183,7 +183,7 @@ final class BackupSetup {
                                                                         .orElseThrow()
                                                                         .host()
                                                                         .get(
-                                                                                HostFacts.Fact
+                                                                                Fact
                                                                                         .SYSTEM_ID))))
                 .findFirst();
     }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.BackupRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.BackupSection;
@@ -58,9 +59,9 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
-            call(runner, hosts, "mark", check.word());
+            call(runner, hosts, new BackupRequest.MarkCheck(Optional.of(check.word())));
             step.run(runner);
-            call(runner, hosts, "mark");
+            call(runner, hosts, new BackupRequest.MarkCheck(Optional.empty()));
         }
     }
 
@@ -68,12 +69,8 @@ final class BackupSteps {
         return hosts.stream().map(BackupHost::name).collect(Collectors.joining(", "));
     }
 
-    private static void call(
-            StepRunner runner, List<BackupHost> hosts, String function, String... arguments) {
-        ClusterSpec cluster = runner.facts().files().cluster();
-        AtOnce.ask(
-                hosts,
-                it -> BackupHost.call(runner.ssh(), cluster, it.address(), function, arguments));
+    private static void call(StepRunner runner, List<BackupHost> hosts, BackupRequest request) {
+        AtOnce.each(hosts, it -> runner.ssh().call(it.address(), request));
     }
 
     /** The host that takes backups: the repository host or the primary. */
@@ -97,15 +94,10 @@ final class BackupSteps {
     }
 
     private static Map<String, String> callBackupHost(
-            StepRunner runner, Repository repository, String function, String... arguments)
+            StepRunner runner, Repository repository, BackupRequest request)
             throws InterruptedException {
         ClusterSpec cluster = runner.facts().files().cluster();
-        return BackupHost.call(
-                runner.ssh().withTimeout(BACKUP_TIMEOUT),
-                cluster,
-                backupHost(cluster, repository, runner.view()),
-                function,
-                arguments);
+        return runner.ssh().withTimeout(BACKUP_TIMEOUT).call(backupHost(cluster, repository, runner.view()), request);
     }
 
     record Expire(BackupHost host, List<String> labels) implements Step {
@@ -117,12 +109,7 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            BackupHost.call(
-                    runner.ssh().withTimeout(BACKUP_TIMEOUT),
-                    runner.facts().files().cluster(),
-                    host.address(),
-                    "expire",
-                    host.wanted().orElseThrow().config());
+            runner.ssh().withTimeout(BACKUP_TIMEOUT).call(host.address(), new BackupRequest.Expire(host.wanted().orElseThrow().config()));
         }
     }
 
@@ -135,11 +122,11 @@ final class BackupSteps {
         @Override
         public void run(StepRunner runner) {
             String file = repository.directory().orElseThrow() + "/.matriarch-" + UUID.randomUUID();
-            call(runner, members.subList(0, 1), "create_probe", file);
+            call(runner, members.subList(0, 1), new BackupRequest.CreateProbe(file));
             try {
-                call(runner, members, "find_probe", file, members.get(0).name());
+                call(runner, members, new BackupRequest.FindProbe(file, members.get(0).name()));
             } finally {
-                call(runner, members.subList(0, 1), "delete_probe", file);
+                call(runner, members.subList(0, 1), new BackupRequest.DeleteProbe(file));
             }
         }
     }
@@ -152,19 +139,13 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            AtOnce.ask(hosts, host -> install(runner, host));
+            AtOnce.each(hosts, host -> install(runner, host));
         }
 
-        private static Map<String, String> install(StepRunner runner, BackupHost host) {
+        private static void install(StepRunner runner, BackupHost host) {
             Repository repository = host.wanted().orElseThrow().section().repository();
             String directory = host.isMember() ? "" : repository.directory().orElseThrow();
-            List<String> arguments = host.files().arguments(directory, repository.location());
-            return BackupHost.call(
-                    runner.ssh(),
-                    runner.facts().files().cluster(),
-                    host.address(),
-                    "install",
-                    arguments.toArray(String[]::new));
+runner.ssh().call(host.address(), new BackupRequest.InstallBackups(directory, repository.location(), host.files().wanted()));
         }
     }
 
@@ -177,7 +158,7 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            call(runner, hosts, "remove");
+            call(runner, hosts, new BackupRequest.RemoveBackups());
         }
     }
 
@@ -190,24 +171,12 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            ClusterSpec cluster = runner.facts().files().cluster();
-            AtOnce.ask(
-                    members,
-                    host ->
-                            BackupHost.call(
-                                    runner.ssh(),
-                                    cluster,
-                                    host.address(),
-                                    "check_access",
-                                    Stream.of(BackupSection.CONFIG, "tls-ca.crt", "tls.pem")
-                                            .map(
-                                                    name ->
-                                                            host.files()
-                                                                    .wanted()
-                                                                    .get(
-                                                                            BackupFiles.path(
-                                                                                    cluster, name)))
-                                            .toArray(String[]::new)));
+            AtOnce.each(members, host -> runner.ssh().call(host.address(), request(host.wanted().orElseThrow())));
+        }
+
+        private static BackupRequest request(BackupFiles wanted) {
+            Map<String, String> files = wanted.all();
+            return new BackupRequest.CheckAccess(wanted.config(), files.get(wanted.path("tls-ca.crt")), files.get(wanted.path("tls.pem")));
         }
     }
 
@@ -219,7 +188,7 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            call(runner, List.of(member), "create_stanza");
+            call(runner, List.of(member), new BackupRequest.CreateStanza());
         }
     }
 
@@ -231,7 +200,7 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
-            callBackupHost(runner, repository, "check_archiving");
+            callBackupHost(runner, repository, new BackupRequest.CheckArchiving());
         }
     }
 
@@ -263,16 +232,16 @@ final class BackupSteps {
         @Override
         public void run(StepRunner runner) throws InterruptedException {
             runner.await(TakeBackup::reasonToWait);
-            RepositoryListing listing = take(runner, "take");
+            RepositoryListing listing = take(runner, new BackupRequest.RunBackupJob());
             if (outdated.isPresent() && outdated.equals(listing.newest())) {
-                listing = take(runner, "take_now", listing.backupOptions("diff"));
+                listing = take(runner, new BackupRequest.TakeBackup(List.of(listing.backupOptions("diff"))));
             }
             runner.report(listing.describeNewest());
         }
 
-        private RepositoryListing take(StepRunner runner, String function, String... arguments)
+        private RepositoryListing take(StepRunner runner, BackupRequest request)
                 throws InterruptedException {
-            return RepositoryListing.of(callBackupHost(runner, repository, function, arguments));
+            return RepositoryListing.of(callBackupHost(runner, repository, request));
         }
     }
 
@@ -284,7 +253,7 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            call(runner, hosts, "start_timers");
+            call(runner, hosts, new BackupRequest.StartTimers());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.BackupRequest;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterNode;
@@ -20,7 +22,7 @@ record BackupSurvey(Ssh ssh, Facts facts) {
         Stream<String> nodes =
                 facts.nodes().stream()
                         .map(Node::host)
-                        .filter(host -> !host.has(HostFacts.Fact.UNREACHABLE))
+                        .filter(host -> !host.has(Fact.UNREACHABLE))
                         .map(HostFacts::address);
         List<String> addresses =
                 Stream.concat(survey.repositoryHost().stream(), nodes).distinct().toList();
@@ -46,8 +48,8 @@ record BackupSurvey(Ssh ssh, Facts facts) {
     /** The host with the files that it should have. */
     BackupHost host(String address, Map<String, String> values) {
         Optional<ClusterNode> member = member(address).map(Node::spec);
-        int cpus = Integer.parseInt(values.getOrDefault("cpus", "1"));
-        boolean ipv6 = !values.getOrDefault("ipv6", "").isEmpty();
+        int cpus = Integer.parseInt(values.getOrDefault(Fact.CPUS.key(), "1"));
+        boolean ipv6 = !Fact.IPV6.in(values).isEmpty();
         return new BackupHost(
                 member.map(ClusterNode::name).orElse(address),
                 address,
@@ -72,29 +74,23 @@ record BackupSurvey(Ssh ssh, Facts facts) {
     }
 
     private BackupHost inspect(String address) {
-        ClusterSpec cluster = facts.files().cluster();
-        String[] arguments =
-                host(address, Map.of())
-                        .wanted()
-                        .map(it -> arguments(it, address))
-                        .orElse(new String[0]);
+        Optional<BackupRequest.Wanted> wanted = host(address, Map.of()).wanted().map(it -> request(it, address));
         try {
-            return host(address, BackupHost.call(ssh, cluster, address, "facts", arguments));
+            return host(address, ssh.call(address, new BackupRequest.InspectBackups(wanted)));
         } catch (StepFailure e) {
-            return host(address, Map.of("unreachable", e.getMessage()));
+            return host(address, Map.of(Fact.UNREACHABLE.key(), e.getMessage()));
         }
     }
 
-    private String[] arguments(BackupFiles wanted, String address) {
+    private BackupRequest.Wanted request(BackupFiles wanted, String address) {
         Repository repository = wanted.section().repository();
         Optional<Node> member = member(address);
-        return new String[] {
+        return new BackupRequest.Wanted(
             repository.host().map(any -> Integer.toString(repository.port())).orElse(""),
             wanted.config(),
             repository.directory().filter(any -> wanted.accessesStorage()).orElse(""),
             member.map(node -> node.wanted().get("postgresql.bin_dir")).orElse(""),
             member.map(node -> node.wanted().get("postgresql.data_dir")).orElse(""),
-            member.map(node -> node.wanted().get("postgresql.config_dir")).orElse("")
-        };
+            member.map(node -> node.wanted().get("postgresql.config_dir")).orElse(""));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.DynamicSettings;
@@ -36,7 +37,7 @@ record DynamicHistory(
                                                 && node.host().belongsTo(node.files())
                                                 && !node.host().identity().isWitness())
                         .toList();
-        boolean hasData = members.stream().anyMatch(it -> it.host().has(HostFacts.Fact.SYSTEM_ID));
+        boolean hasData = members.stream().anyMatch(it -> it.host().has(Fact.SYSTEM_ID));
         Optional<Map<String, Object>> recorded = parse(directory, BASE_FILE);
         Map<String, Object> bootstrap =
                 recorded.orElseGet(

@@ -1,5 +1,8 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.maintenance.MemberCheckApi;
 import io.matriarch.cli.maintenance.StepFailure;
@@ -60,11 +63,8 @@ record DynamicPreflight(Ssh ssh, Facts facts, DynamicMerge merge) {
 
     private List<String> errors(Node member, String file) {
         try {
-            return ssh.call(
-                            member.spec().host(),
-                            "check_parameters",
-                            List.of(member.wanted().get("postgresql.bin_dir"), file))
-                    .getOrDefault("error", "")
+            HostRequest request = new MemberRequest.CheckParameters(member.wanted().get("postgresql.bin_dir"), file);
+return Fact.ERROR.in(ssh.call(member.spec().host(), request))
                     .lines()
                     .map(error -> member.name() + ": " + error)
                     .toList();

@@ -1,6 +1,6 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;

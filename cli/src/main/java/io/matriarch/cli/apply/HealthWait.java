@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.apply.MemberErrors.Exits;
 import io.matriarch.cli.apply.MemberErrors.MemberError;
 import io.matriarch.cli.client.AtOnce;
@@ -61,16 +63,16 @@ final class HealthWait {
             Map<String, String> facts =
                     runner.ssh()
                             .withTimeout(SSH_TIMEOUT)
-                            .call(node.spec().host(), "exits", List.of());
+                            .call(node.spec().host(), new MemberRequest.Exits());
             // An old systemd does not count them.
-            return Optional.of(facts.get("restarts"))
+            return Optional.of(Fact.RESTARTS.in(facts))
                     .filter(count -> count.matches("\\d{1,9}"))
                     .map(
                             count ->
                                     new Exits(
                                             node.name(),
                                             Integer.parseInt(count),
-                                            facts.get("error")));
+                                            Fact.ERROR.in(facts)));
         } catch (StepFailure e) {
             show("could not check the daemon of %s: %s".formatted(node.name(), e.getMessage()));
             return Optional.empty();

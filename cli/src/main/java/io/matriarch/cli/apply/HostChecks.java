@@ -1,6 +1,6 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.DynamicSettings;
@@ -57,6 +57,7 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
                 node.wanted().settings().keySet().stream()
                         .noneMatch(path -> path.endsWith(".unix_socket_directories"));
         report(node.host().get(Fact.OBSTACLE), where, isNew);
+report(node.bootConflicts(), where, isNew);
         report(node.host().get(Fact.PORT_CONFLICT), where, isNew && defaultSocket);
         report(node.host().get(Fact.WARNING), where, false);
         if (node.stays() && !node.host().has(Fact.ENABLED)) {

@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostProtocol;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,8 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The files and systemd units of one feature on one host. In {@code host.sh}, {@code set_facts}
- * reports them and {@code install_set} installs them. All maps have absolute paths as keys.
+ * The files and systemd units of one feature on one host. All maps have absolute paths as keys.
  *
  * @param wanted the contents; empty if the host must have none of the files
  * @param present the checksums of the files that the host has
@@ -22,11 +23,10 @@ record HostFiles(
 
     static HostFiles of(Map<String, String> wanted, Map<String, String> facts) {
         return new HostFiles(
-                wanted, checksums(facts, "checksums"), checksums(facts, "installed_checksums"));
+                wanted, checksums(Fact.CHECKSUMS.in(facts)), checksums(Fact.INSTALLED_CHECKSUMS.in(facts)));
     }
 
-    private static Map<String, String> checksums(Map<String, String> facts, String name) {
-        return facts.getOrDefault(name, "")
+    private static Map<String, String> checksums(String listing) { return listing
                 .lines()
                 .map(line -> line.split(" {2}", 2))
                 .collect(Collectors.toMap(line -> line[1], line -> line[0]));
@@ -47,7 +47,7 @@ record HostFiles(
                 .filter(
                         it ->
                                 !wanted.containsKey(it)
-                                        || !sha256(wanted.get(it)).equals(present.get(it)))
+                                        || !HostProtocol.checksum(wanted.get(it)).equals(present.get(it)))
                 .sorted()
                 .toList();
     }
@@ -58,25 +58,6 @@ record HostFiles(
                 .filter(it -> installed.containsKey(it) && present.containsKey(it))
                 .filter(it -> !installed.get(it).equals(present.get(it)))
                 .toList();
-    }
-
-    /** These arguments, followed by those of {@code install_set}. */
-    List<String> arguments(String... first) {
-        return Stream.concat(
-                        Stream.of(first),
-                        wanted.keySet().stream()
-                                .sorted()
-                                .flatMap(it -> Stream.of(it, wanted.get(it))))
-                .toList();
-    }
-
-    static String sha256(String text) {
-        try {
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime has no SHA-256", e);
-        }
     }
 
     /** Shows no secret. */

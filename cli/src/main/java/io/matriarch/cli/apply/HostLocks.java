@@ -1,6 +1,8 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import java.util.ArrayList;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
 import java.io.IOException;
@@ -18,24 +20,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps other runs from changing the cluster. Each host has a lock, so this needs no leader and no
- * quorum. A shell there holds it, and exits when this process does, or is cut off for a minute.
+ * quorum. The host's agent holds it, and exits when this process does, or is cut off for a minute.
  */
-final class HostLocks implements AutoCloseable {
-    private static final Duration KEEPALIVE = Duration.ofSeconds(10);
-    private static final Duration RELEASE = Duration.ofSeconds(5);
-
+final class HostLocks {
     private final Ssh ssh;
-    private final List<Process> shells = new CopyOnWriteArrayList<>();
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+    private final List<HostConnection> holders = new ArrayList<>();
 
     HostLocks(Ssh ssh) {
         this.ssh = ssh;
-        timer.scheduleWithFixedDelay(
-                () -> shells.forEach(shell -> SshConnections.send(shell, ".")),
-                KEEPALIVE.toSeconds(),
-                KEEPALIVE.toSeconds(),
-                TimeUnit.SECONDS);
     }
 
     /**
@@ -55,9 +47,8 @@ final class HostLocks implements AutoCloseable {
                                 Instant.now().truncatedTo(ChronoUnit.SECONDS));
         for (HostFacts host :
                 hosts.stream().sorted(Comparator.comparing(HostFacts::address)).toList()) {
-            Ssh.Running lock = ssh.start(host.address(), "lock", List.of(holder));
-            shells.add(lock.process());
-            HostFacts now = new HostFacts(host.address(), lock.facts());
+            holders.add(ssh.connections().to(host.address(), ssh.timeout()));
+HostFacts now = new HostFacts(host.address(), ssh.call(host.address(), new MemberRequest.Lock(holder)));
             if (now.has(Fact.HOLDER)) {
                 throw new CtlError(
                         "Another matriarchctl apply is changing this cluster: %s. Nothing was changed; repeat this command when that run has ended"
@@ -81,25 +72,8 @@ final class HostLocks implements AutoCloseable {
 
     /** One lock is enough, because another run needs all. */
     void check() {
-        if (!shells.isEmpty() && shells.stream().noneMatch(Process::isAlive)) {
+        if (!holders.isEmpty() && holders.stream().noneMatch(HostConnection::isOpen)) {
             throw new StepFailure("lost the connections that keep other runs of apply out");
-        }
-    }
-
-    @Override
-    public void close() {
-        timer.shutdownNow();
-        for (Process shell : shells) {
-            try {
-                shell.getOutputStream().close();
-                shell.waitFor(RELEASE);
-            } catch (IOException _) {
-                // The shell has exited, and has released its lock.
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            } finally {
-                shell.destroy();
-            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.engine.config.declared.Declarations;
@@ -47,7 +48,7 @@ record IneffectiveSettings(Facts facts, ApplyPlan plan) {
                         .flatMap(path -> path.parameter().stream())
                         .collect(Collectors.toSet());
         member.host()
-                .get(HostFacts.Fact.ALTERED)
+                .get(Fact.ALTERED)
                 .lines()
                 .filter(
                         name ->

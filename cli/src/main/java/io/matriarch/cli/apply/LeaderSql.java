@@ -1,5 +1,8 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.engine.model.ClusterView;
 import java.util.Comparator;
@@ -23,7 +26,7 @@ record LeaderSql(Ssh ssh, String host, ConfigFile installed, ConfigFile wanted) 
                 .filter(
                         host ->
                                 host.belongsTo(facts.files())
-                                        && host.has(HostFacts.Fact.RUNNING)
+                                        && host.has(Fact.RUNNING)
                                         && !host.identity().isWitness())
                 .max(Comparator.comparing(host -> view.filter(host.identity()::leads).isPresent()))
                 .map(host -> new LeaderSql(ssh, host.address(), host.config(), wanted));
@@ -40,16 +43,14 @@ record LeaderSql(Ssh ssh, String host, ConfigFile installed, ConfigFile wanted) 
     /** Returns the rows, with a bar between the columns. Stops at the first error. */
     List<String> run(Stream<String> statements) {
         String superuser = "postgresql.authentication.superuser.";
-        List<String> arguments =
-                List.of(
+        HostRequest request = new MemberRequest.Sql(
                         statements.collect(Collectors.joining(";\n", "", ";")),
                         wanted.get("postgresql.bin_dir"),
                         installed.get("postgresql.data_dir"),
                         host,
                         installed.get(superuser + "username"),
-                        installed.get(superuser + "password"),
-                        wanted.get(superuser + "password"));
-        return ssh.call(host, "sql", arguments).get("rows").lines().toList();
+                        List.of(installed.get(superuser + "password"), wanted.get(superuser + "password")));
+        return Fact.ROWS.in(ssh.call(host, request)).lines().toList();
     }
 
     void runInTransaction(Stream<String> statements) {

@@ -1,6 +1,8 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.ConfigFile;
 import java.util.ArrayList;
@@ -54,10 +56,8 @@ record LocaleCheck(Ssh ssh, Facts facts) {
     }
 
     private List<String> missing(Node node, List<String> locales) {
-        List<String> arguments = new ArrayList<>(List.of(node.wanted().get("postgresql.bin_dir")));
-        arguments.addAll(locales);
-        return ssh.call(node.spec().host(), "missing_locales", arguments)
-                .getOrDefault("missing", "")
+        HostRequest request = new MemberRequest.CheckLocales(node.wanted().get("postgresql.bin_dir"), locales);
+        return Fact.MISSING.in(ssh.call(node.spec().host(), request))
                 .lines()
                 .map(
                         locale ->

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -99,8 +100,7 @@ final class MembershipSteps {
             runner.ssh()
                     .call(
                             host.address(),
-                            "retire",
-                            List.of(
+                            new MemberRequest.Retire(
                                     host.config().listing(),
                                     host.config().get("postgresql.pgpass")));
         }

@@ -1,6 +1,8 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import java.util.stream.Collectors;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
@@ -42,6 +44,14 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
 
     boolean runs() {
         return host.has(Fact.RUNNING);
+    }
+
+    /** One line for each unit that would start this node's PostgreSQL in place of the daemon. */
+    String bootConflicts() {
+        return host.get(Fact.BOOT_CONFLICT)
+                .lines()
+                .map("another unit starts PostgreSQL in the member's data directory at boot; run \"%s\""::formatted)
+                .collect(Collectors.joining("\n"));
     }
 
     /** The paths of the changed settings, without the address lists. */
@@ -87,6 +97,11 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
                 || isEdited()
                 || host.has(Fact.RELOAD_DUE)
                 || !host.has(Fact.ENABLED);
+    }
+
+    MemberRequest.Install installation() {
+        return new MemberRequest.Install(
+                files.of(spec), host.has(Fact.MODIFIED), needsMoreThanAddressLists(), changesNeedDaemonRestart(), restartParameters().toList());
     }
 
     boolean changesPassword() {

@@ -1,6 +1,6 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterNode;

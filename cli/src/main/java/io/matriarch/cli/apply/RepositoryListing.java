@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.restore.PgBackRestInfo;
@@ -39,14 +40,11 @@ record RepositoryListing(
         return new RepositoryListing(Optional.of(reason), Optional.empty(), List.of(), false);
     }
 
-    /** From the facts of {@code list_repository} in {@code backup.sh}. */
+    /** From the agent's response. */
     static RepositoryListing of(Map<String, String> facts) {
-        return facts.getOrDefault("info", "").isEmpty()
-                ? unreadable(
-                        PgBackRestInfo.cause(
-                                facts.getOrDefault("unreachable", "")
-                                        + facts.getOrDefault("unreadable", "")))
-                : parse(facts.get("info"), facts.getOrDefault("directories", ""));
+        return Fact.INFO.in(facts).isEmpty()
+                ? unreadable(PgBackRestInfo.cause(Fact.UNREACHABLE.in(facts) + Fact.UNREADABLE.in(facts)))
+                : parse(Fact.INFO.in(facts), Fact.DIRECTORIES.in(facts));
     }
 
     /**

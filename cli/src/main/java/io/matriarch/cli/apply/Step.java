@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.MemberRequest;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -65,7 +66,7 @@ interface Step {
 
         @Override
         public void run(StepRunner runner) {
-            runner.call(nodes, "start");
+            runner.call(nodes, new MemberRequest.Start());
         }
     }
 

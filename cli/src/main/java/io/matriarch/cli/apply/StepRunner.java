@@ -1,6 +1,9 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.Marker;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.Surroundings;
@@ -48,8 +51,6 @@ record StepRunner(
         ClusterDirectory directory,
         Facts facts,
         ClusterClient client) {
-    private static final String PAUSE_MARKER = ".paused-by-apply";
-    private static final String PARAMETERS_MARKER = ".parameters-due";
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     /** A standby needs a moment to replay a new password. */
@@ -98,7 +99,7 @@ record StepRunner(
 
     void pause() throws InterruptedException {
         checkNoMaintenance();
-        call(facts.nodes(), "mark", PAUSE_MARKER, "");
+        call(facts.nodes(), MemberRequest.Mark.of(Marker.PAUSED, ""));
         pause(true);
     }
 
@@ -108,7 +109,7 @@ record StepRunner(
         } else {
             pause(false);
         }
-        call(facts.nodes(), "unmark", PAUSE_MARKER);
+        call(facts.nodes(), new MemberRequest.Unmark(Marker.PAUSED.name()));
     }
 
     void checkLogins(List<Node> servers) throws InterruptedException {
@@ -155,21 +156,12 @@ record StepRunner(
                 .flatMap(member -> members(facts.nodes()).stream().filter(it -> it.is(member)));
     }
 
-    void call(List<Node> nodes, String function, String... arguments) {
-        AtOnce.ask(nodes, node -> ssh.call(node.spec().host(), function, List.of(arguments)));
+    void call(List<Node> nodes, HostRequest request) {
+        AtOnce.each(nodes, node -> ssh.call(node.spec().host(), request));
     }
 
     void install(List<Node> nodes) throws InterruptedException {
-        AtOnce.ask(
-                nodes,
-                node ->
-                        upload(
-                                node,
-                                facts.files(),
-                                node.changesNeedDaemonRestart()
-                                        ? "restart"
-                                        : node.needsMoreThanAddressLists() ? "reload" : "keep",
-                                node.restartParameters().collect(Collectors.joining("\n"))));
+        AtOnce.each(nodes, node -> ssh.call(node.spec().host(), node.installation()));
         if (facts.cluster().outage().isEmpty()) {
             awaitReload(
                     nodes.stream()
@@ -182,17 +174,8 @@ record StepRunner(
         }
     }
 
-    private Map<String, String> upload(
-            Node node, ClusterFiles files, String daemon, String parameters) {
-        List<String> arguments =
-                new ArrayList<>(
-                        List.of(
-                                node.host().has(Fact.MODIFIED) ? "--overwrite" : "",
-                                daemon,
-                                parameters));
-        ClusterFiles.OF_NODE.forEach(
-                name -> arguments.addAll(List.of(name, files.of(node.spec(), name))));
-        return ssh.call(node.spec().host(), "install_files", arguments);
+    private void upload(Node node, ClusterFiles files) {
+        ssh.call(node.spec().host(), new MemberRequest.Install(files.of(node.spec()), node.host().has(Fact.MODIFIED), true, false, List.of()));
     }
 
     /** Unlike the signal, the request returns after the reload, and it tests the new password. */
@@ -205,7 +188,7 @@ record StepRunner(
 
     /** Installs these files on a running member, and waits until it has reloaded them. */
     void reloadWith(Node node, ClusterFiles files) throws InterruptedException {
-        upload(node, files, "reload", "");
+        upload(node, files);
         awaitReload(List.of(node));
     }
 
@@ -227,7 +210,7 @@ record StepRunner(
         // The new passwords of this run are in their files already.
         ClusterSpec cluster = Databases.renewing(facts.files().cluster(), Set.of(), Set.of());
         ClusterFiles files = directory.render(cluster, Renewal.DROP_OLD_CA);
-        AtOnce.ask(facts.nodes(), node -> upload(node, files, "reload", ""));
+        AtOnce.each(facts.nodes(), node -> upload(node, files));
         awaitReload(facts.nodes());
         directory.update(files);
     }
@@ -256,7 +239,7 @@ record StepRunner(
                                         any ->
                                                 !view.members().values().stream()
                                                         .allMatch(Member::pause)));
-        call(List.of(node), "start");
+        call(List.of(node), new MemberRequest.Start());
         awaitHealthy(facts.nodes());
     }
 
@@ -278,13 +261,13 @@ record StepRunner(
             throw new StepFailure(
                     "the rolling restart has not finished; if a member cannot start with the new parameters, its log says why, and the other members could not restart either, so undo that edit");
         }
-        call(facts.nodes(), "unmark", PARAMETERS_MARKER);
+        call(facts.nodes(), new MemberRequest.Unmark(Marker.PARAMETERS_DUE.name()));
     }
 
     /** So that a repeated run still restarts PostgreSQL, if these parameters need that. */
     void markRestartDue(List<String> parameters) {
         if (!parameters.isEmpty()) {
-            call(facts.nodes(), "append", PARAMETERS_MARKER, String.join("\n", parameters));
+            call(facts.nodes(), new MemberRequest.Mark(Map.of(Marker.PARAMETERS_DUE.name(), String.join("\n", parameters) + "\n"), true));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.ClusterConfigs;
@@ -58,7 +59,7 @@ record Survey(
                         this::inspect);
         ClusterFacts cluster = cluster(nodes);
         List<HostFacts> former =
-                AtOnce.ask(formerHosts(nodes, cluster), host -> inspect(host, List.of("", "")));
+                AtOnce.ask(formerHosts(nodes, cluster), host -> inspect(host, Optional.empty()));
         DynamicHistory history = DynamicHistory.read(directory, files.cluster(), nodes);
         Facts facts =
                 new Facts(
@@ -131,18 +132,7 @@ record Survey(
     private Node inspect(ClusterNode spec) {
         ConfigFile wanted = ConfigFile.of(files.of(spec, ClusterDirectory.MEMBER_CONFIG));
         Function<String, HostFacts> withDataIn =
-                directory ->
-                        inspect(
-                                spec.host(),
-                                List.of(
-                                        wanted.get("postgresql.bin_dir"),
-                                        directory,
-                                        Integer.toString(spec.ports().postgres()),
-                                        parameterFile(
-                                                DynamicSettings.section(
-                                                        wanted.document(),
-                                                        "postgresql.parameters")),
-                                        wanted.get("postgresql.pgpass")));
+                directory -> inspect(spec.host(), Optional.of(postgres(spec, wanted, directory)).filter(_ -> !spec.witness()));
         HostFacts host = withDataIn.apply(wanted.get(DATA_DIR));
         String installed = host.config().get(DATA_DIR);
         // A changed path must not hide the data.
@@ -151,11 +141,20 @@ record Survey(
         return new Node(spec, files, wanted, moved ? withDataIn.apply(installed) : host);
     }
 
-    private HostFacts inspect(String host, List<String> arguments) {
+    static MemberRequest.Postgres postgres(ClusterNode spec, ConfigFile wanted, String dataDir) {
+        return new MemberRequest.Postgres(
+                wanted.get("postgresql.bin_dir"),
+                dataDir,
+                spec.ports().postgres(),
+                parameterFile(DynamicSettings.section(wanted.document(), "postgresql.parameters")),
+                wanted.get("postgresql.pgpass"));
+    }
+
+    private HostFacts inspect(String host, Optional<MemberRequest.Postgres> postgres) {
         try {
-            return new HostFacts(host, ssh.call(host, "facts", arguments));
+            return new HostFacts(host, ssh.call(host, new MemberRequest.Inspect(postgres)));
         } catch (StepFailure e) {
-            return new HostFacts(host, Map.of("unreachable", e.getMessage()));
+            return new HostFacts(host, Map.of(Fact.UNREACHABLE.key(), e.getMessage()));
         }
     }
 

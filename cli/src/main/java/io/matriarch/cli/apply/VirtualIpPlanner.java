@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.KeepalivedService;
 import io.matriarch.cli.generate.VirtualIp;
 import java.util.List;
@@ -58,17 +59,17 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
     @Override
     public void check(ApplyPlan plan) {
         Stream.concat(hosts.values().stream(), Stream.of(probe))
-                .filter(it -> it.has("error"))
-                .forEach(it -> plan.refuse("could not check virtual_ip on %s", it.get("error")));
+                .filter(it -> it.has(Fact.ERROR))
+                .forEach(it -> plan.refuse("could not check virtual_ip on %s", it.get(Fact.ERROR)));
         ip().ifPresent(ip -> facts.nodes().forEach(node -> check(ip, node, plan)));
-        if (probe.has("neighbor")) {
+        if (probe.has(Fact.NEIGHBOR)) {
             plan.refuse(
                     "virtual_ip %s is in use by the device with the MAC address %s; choose a free address, or remove it there",
-                    ip().orElseThrow().host(), probe.get("neighbor"));
-        } else if (probe.has("not_sent")) {
+                    ip().orElseThrow().host(), probe.get(Fact.NEIGHBOR));
+        } else if (probe.has(Fact.NOT_SENT)) {
             plan.warn(
                     "could not check that %s is free, because the firewall of %s blocks UDP port 9",
-                    probe.get("not_sent"), prober().orElseThrow());
+                    probe.get(Fact.NOT_SENT), prober().orElseThrow());
         }
     }
 
@@ -84,7 +85,7 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
                     "virtual_ip %s is the network's own or broadcast address; choose another one",
                     ip.host());
         }
-        if (!host.has("finished") || !node.canLead() && service(node).isEmpty()) {
+        if (!hosts.containsKey(node.spec().host()) || host.has(Fact.ERROR) || !node.canLead() && service(node).isEmpty()) {
             return;
         }
         Optional<String> obstacle = obstacle(ip, host, where);
@@ -97,11 +98,11 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
     }
 
     private static Optional<String> obstacle(VirtualIp ip, VirtualIpHost host, String where) {
-        if (host.has("missing")) {
+        if (host.has(Fact.MISSING)) {
             return Optional.of(
                     "%s: virtual_ip needs the program %s; install its package"
                             .formatted(
-                                    where, host.get("missing").lines().findFirst().orElseThrow()));
+                                    where, host.get(Fact.MISSING).lines().findFirst().orElseThrow()));
         }
         if (host.device().isEmpty()) {
             return Optional.of(
@@ -118,7 +119,7 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
             VirtualIpHost host = on(node.host());
             // A restart without keepalived would remove the address for good.
             service(node)
-                    .filter(it -> !host.runs(it) && !host.has("missing"))
+                    .filter(it -> !host.runs(it) && !host.has(Fact.MISSING))
                     .ifPresent(it -> due.put(node.name(), it));
             if (due.containsKey(node.name()) && manages(host) && host.hasAddressAs("local")) {
                 plan.warn(

@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.VirtualIpRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.VirtualIp;
@@ -29,13 +31,13 @@ record VirtualIpProbe(Ssh ssh, Facts facts) {
             // The primary's own host reaches the address even if the network ignores ARP.
             return NetworkInterface.getByInetAddress(ip.address()) == null
                     ? Optional.empty()
-                    : fromMembers(List.of(ip.host(), Integer.toString(port)));
+                    : fromMembers(new VirtualIpRequest.Connect(ip.host(), port));
         } catch (IOException | StepFailure e) {
             return Optional.of(ErrorText.of(e));
         }
     }
 
-    private Optional<String> fromMembers(List<String> server) {
+    private Optional<String> fromMembers(VirtualIpRequest.Connect request) {
         List<Map<String, String>> results =
                 AtOnce.ask(
                         facts.nodes().stream()
@@ -45,9 +47,9 @@ record VirtualIpProbe(Ssh ssh, Facts facts) {
                                 .toList(),
                         host ->
                                 ssh.call(
-                                        host, VirtualIpHost.SCRIPTS, "virtual_ip_connect", server));
+                                        host, request));
         return Optional.of("only the primary's own host reaches it")
-                .filter(any -> results.stream().anyMatch(it -> it.containsKey("failed")))
-                .filter(any -> results.stream().noneMatch(it -> it.containsKey("connected")));
+                .filter(any -> results.stream().anyMatch(it -> it.containsKey(Fact.FAILED.key())))
+                .filter(any -> results.stream().noneMatch(it -> it.containsKey(Fact.CONNECTED.key())));
     }
 }

@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.VirtualIpRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.KeepalivedService;
 import io.matriarch.cli.generate.VirtualIp;
@@ -12,11 +14,6 @@ import java.util.Optional;
 /** The steps for {@code virtual_ip}. */
 final class VirtualIpSteps {
     private VirtualIpSteps() {}
-
-    private static VirtualIpHost call(
-            StepRunner runner, String host, String function, List<String> args) {
-        return new VirtualIpHost(runner.ssh().call(host, VirtualIpHost.SCRIPTS, function, args));
-    }
 
     /**
      * @param services by the names of the nodes
@@ -37,9 +34,8 @@ final class VirtualIpSteps {
 
         private Optional<String> install(StepRunner runner, Node node) {
             KeepalivedService service = services.get(node.name());
-            List<String> arguments =
-                    HostFiles.of(service.files(), Map.of()).arguments(service.ip().host());
-            return call(runner, node.spec().host(), "install_virtual_ip", arguments)
+            HostRequest request = new VirtualIpRequest.InstallAddress(service.ip().host(), service.files());
+            return new VirtualIpHost(runner.ssh().call(node.spec().host(), request))
                     .serviceError(node.name());
         }
     }
@@ -52,7 +48,7 @@ final class VirtualIpSteps {
 
         @Override
         public void run(StepRunner runner) {
-            AtOnce.ask(hosts, host -> call(runner, host, "install_set", List.of()));
+            AtOnce.each(hosts, host -> runner.ssh().call(host, new VirtualIpRequest.RemoveAddress()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.VirtualIpRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.VirtualIp;
 import io.matriarch.cli.maintenance.StepFailure;
@@ -15,7 +16,7 @@ final class VirtualIpSurvey {
 
     static SectionPlanner take(Ssh ssh, Facts facts) {
         Optional<VirtualIp> ip = facts.files().cluster().section(VirtualIp.class);
-        List<String> address = ip.map(VirtualIp::host).stream().toList();
+        Optional<String> address = ip.map(VirtualIp::host);
         List<String> reachable =
                 facts.hosts()
                         .filter(host -> !host.has(Fact.UNREACHABLE))
@@ -23,25 +24,25 @@ final class VirtualIpSurvey {
                         .distinct()
                         .toList();
         Map<String, VirtualIpHost> hosts =
-                AtOnce.ask(reachable, it -> Map.entry(it, ask(ssh, it, "facts", address))).stream()
+                AtOnce.ask(reachable, it -> Map.entry(it, ask(ssh, it, new VirtualIpRequest.InspectAddress(address)))).stream()
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         VirtualIpPlanner planner = new VirtualIpPlanner(facts, hosts, new VirtualIpHost(Map.of()));
         return planner.prober()
                 .map(
                         host -> {
                             String device = hosts.get(host).device().orElseThrow();
-                            return ask(ssh, host, "neighbor", List.of(address.get(0), device));
+                            return ask(ssh, host, new VirtualIpRequest.FindNeighbor(address.orElseThrow(), device));
                         })
                 .map(probe -> new VirtualIpPlanner(facts, hosts, probe))
                 .orElse(planner);
     }
 
-    private static VirtualIpHost ask(Ssh ssh, String host, String what, List<String> arguments) {
+    private static VirtualIpHost ask(Ssh ssh, String host, VirtualIpRequest request) {
         try {
             return new VirtualIpHost(
-                    ssh.call(host, VirtualIpHost.SCRIPTS, "virtual_ip_" + what, arguments));
+                    ssh.call(host, request));
         } catch (StepFailure e) {
-            return new VirtualIpHost(Map.of("error", e.getMessage()));
+            return new VirtualIpHost(Map.of(Fact.ERROR.key(), e.getMessage()));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.client;
 
+import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -18,6 +19,16 @@ import java.util.function.Function;
 /** One question to several members at the same time: who is silent holds up none of the others. */
 public final class AtOnce {
     private AtOnce() {}
+
+    /** Returns when the action has ended for all of them. */
+    public static <T> void each(List<T> members, Consumer<T> action) {
+        ask(
+                members,
+                member -> {
+                    action.accept(member);
+                    return member;
+                });
+    }
 
     /** The answers in the order of the members, when the last one is there. */
     public static <T, R> List<R> ask(List<T> members, Function<T, R> question) {

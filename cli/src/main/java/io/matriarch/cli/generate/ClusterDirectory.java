@@ -312,8 +312,7 @@ public final class ClusterDirectory {
         String mounts =
                 SystemdUnit.mounts(new ClusterConfigs(cluster).ofNode(node, cluster.configDir()));
         return Scripts.read(ClusterDirectory.class, INSTALLER)
-                .replaceFirst(
-                        "# shellcheck source=.*\n.*\n", Matcher.quoteReplacement(Scripts.putFile()))
+                
                 .replace("@TARGET@", cluster.configDir().toString())
                 .replace("@ROLE@", node.witness() ? "witness" : "member")
                 .replace("@MOUNTS@", mounts.replace("'", "'\\''"));

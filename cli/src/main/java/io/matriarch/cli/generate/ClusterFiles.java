@@ -1,5 +1,6 @@
 package io.matriarch.cli.generate;
 
+import java.util.stream.Collectors;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +35,11 @@ public record ClusterFiles(
 
     public String of(ClusterNode node, String name) {
         return contents.get(path(node, name));
+    }
+
+    /** The files of a node's subdirectory, by their names. */
+    public Map<String, String> of(ClusterNode node) {
+        return OF_NODE.stream().collect(Collectors.toMap(name -> name, name -> of(node, name)));
     }
 
     /** These files, with more settings in one node's configuration. */

@@ -6,20 +6,15 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /** Reads the built-in shell scripts that run on the hosts. */
-public final class Scripts {
+final class Scripts {
     private Scripts() {}
 
     /** The script with this name in the package of that class. */
-    public static String read(Class<?> beside, String name) {
+    static String read(Class<?> beside, String name) {
         try (InputStream text = beside.getResourceAsStream(name)) {
             return new String(text.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException("could not read the built-in script " + name, e);
         }
-    }
-
-    /** The function {@code put_file}, which {@code install.sh} and {@code apply} both use. */
-    public static String putFile() {
-        return read(Scripts.class, "files.sh").replace("#!/bin/sh\n", "");
     }
 }

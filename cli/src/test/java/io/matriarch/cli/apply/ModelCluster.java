@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostProtocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cli.generate.ClusterDirectory;
@@ -234,7 +236,7 @@ final class ModelCluster {
 
     private void install(Node node) {
         HostFacts host = host(node.spec().host());
-        assertThat(!host.has(HostFacts.Fact.CONFIG) || host.identity().equals(node.identity()))
+        assertThat(!host.has(Fact.CONFIG) || host.identity().equals(node.identity()))
                 .as("the host of %s is free", node.name())
                 .isTrue();
         hosts.get(host.address())
@@ -267,7 +269,7 @@ final class ModelCluster {
     static Map<String, String> installed(Map<String, String> files) {
         String checksums =
                 files.entrySet().stream()
-                        .map(file -> HostFiles.sha256(file.getValue()) + "  " + file.getKey())
+                        .map(file -> HostProtocol.checksum(file.getValue()) + "  " + file.getKey())
                         .collect(Collectors.joining("\n"));
         return Map.of("checksums", checksums, "installed_checksums", checksums);
     }

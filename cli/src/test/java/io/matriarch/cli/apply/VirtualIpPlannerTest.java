@@ -32,7 +32,7 @@ class VirtualIpPlannerTest {
         for (String host : cluster.hosts.keySet()) {
             hosts.put(
                     host,
-                    new HashMap<>(Map.of("finished", "yes", "routes", "10.0.0.0/24 dev eth0")));
+                    new HashMap<>(Map.of("routes", "10.0.0.0/24 dev eth0")));
         }
     }
 

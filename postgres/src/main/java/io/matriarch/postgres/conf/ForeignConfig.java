@@ -175,7 +175,7 @@ public record ForeignConfig(Path main) {
         return PLACE.matcher(text).replaceAll("#");
     }
 
-    private Path start() {
+    public Path start() {
         return main.resolveSibling("start.conf");
     }
 

@@ -84,6 +84,10 @@ public final class PortHolder {
                 .orElse(Problem.FREE_THE_PORT + ", or give it another port");
     }
 
+    public static boolean isListening(int port) {
+        return !listeningSockets(port).isEmpty();
+    }
+
     /** As the links in /proc/PID/fd name them. */
     private static List<Path> listeningSockets(int port) {
         return Stream.of("/proc/net/tcp", "/proc/net/tcp6")

@@ -303,7 +303,7 @@ public final class ProcFs {
                 .orElse(-1);
     }
 
-    static Optional<Path> link(long pid, String name) {
+    public static Optional<Path> link(long pid, String name) {
         Path file = of(pid, name);
         try {
             return Optional.of(Files.readSymbolicLink(file));

@@ -74,9 +74,12 @@ public final class ControlFile {
 
     /** Whether the file begins with this system identifier, whatever its format and checksum. */
     public static boolean beginsWith(Path dataDirectory, String systemId) {
-        return firstBytes(dataDirectory)
-                .filter(bytes -> Long.toUnsignedString(bytes.getLong(0)).equals(systemId))
-                .isPresent();
+        return systemId(dataDirectory).filter(systemId::equals).isPresent();
+    }
+
+    /** The system identifier, without a check of the file's format and checksum. */
+    public static Optional<String> systemId(Path dataDirectory) {
+        return firstBytes(dataDirectory).map(bytes -> Long.toUnsignedString(bytes.getLong(0)));
     }
 
     private static Optional<ByteBuffer> firstBytes(Path dataDirectory) {

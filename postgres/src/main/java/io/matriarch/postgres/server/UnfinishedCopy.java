@@ -161,6 +161,14 @@ public final class UnfinishedCopy {
         return installation.get().dataPath().resolve(DataDirectory.TOKEN + mark.number());
     }
 
+    /** Whether the directory has both marks of a bootstrap. */
+    public static boolean isBootstrap(Path directory) {
+        return Mark.read(DaemonFile.UNFINISHED.beside(directory))
+                .filter(mark -> mark.work() == Work.BOOTSTRAP)
+                .filter(mark -> Files.exists(directory.resolve(DataDirectory.TOKEN + mark.number())))
+                .isPresent();
+    }
+
     private Optional<Mark> recognised() {
         return Mark.read(file()).filter(mark -> Files.exists(token(mark)));
     }
