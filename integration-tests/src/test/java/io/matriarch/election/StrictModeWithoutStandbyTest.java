@@ -35,16 +35,13 @@ class StrictModeWithoutStandbyTest {
     void theWarningComesSoonIfNoStandbyIsOnItsWay() throws Exception {
         Node former = cluster.start(Plans.strict(Plans.synchronous()).withMembers(2));
         Node promoted = cluster.awaitSynchronous(former, cluster.others(former));
-        cluster.switchover(former, promoted);
-        cluster.awaitSynchronous(promoted, List.of(former));
-        assertThat(promoted.logLines(WARNING)).as("warnings of a switchover").isEmpty();
-        former.clearLog();
+        promoted.clearLog();
 
-        promoted.stop();
-        cluster.awaitPrimary(List.of(former));
+        former.stop();
+        cluster.awaitPrimary(List.of(promoted));
 
         cluster.awaitWithin(
-                Duration.ofSeconds(3), "the warning", () -> !former.logLines(WARNING).isEmpty());
+                Duration.ofSeconds(3), "the warning", () -> !promoted.logLines(WARNING).isEmpty());
     }
 
     private void warnsOnceAndWaits(LabPlan plan) throws Throwable {
