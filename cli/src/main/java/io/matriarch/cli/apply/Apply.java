@@ -105,8 +105,7 @@ public record Apply(
 
     private ApplyPlan plan(Facts facts) {
         ApplyPlan plan = Planner.plan(facts, options.overwrite());
-        plan.checkRevision(
-                directory.revision(), facts.revisions().toList(), options.allowOutdated());
+        new AppliedSource(facts, directory).check(plan, options.allowOutdated());
         plan.warnOfFile(warnings);
         return plan;
     }
@@ -149,9 +148,10 @@ public record Apply(
                 return planAndRun(ssh, renewal, first);
             }
         }
+        new AppliedSource(facts, directory).acknowledge();
         Result result = Result.DONE;
         if (plan.steps.isEmpty()) {
-            facts.cluster().view().ifPresent(saveDynamic(facts));
+            saveLocally(facts, facts.merge());
         } else {
             result = execute(plan, ssh, facts);
         }
@@ -190,14 +190,14 @@ public record Apply(
         }
     }
 
-    private Consumer<ClusterView> saveDynamic(Facts facts) {
-        return view -> facts.mergeWith(view).ifPresent(it -> facts.history().write(directory, it));
+    private void saveLocally(Facts facts, Optional<DynamicMerge> merge) {
+        merge.ifPresent(it -> facts.history().write(directory, it));
     }
 
     private Result execute(ApplyPlan plan, Ssh ssh, Facts facts) throws InterruptedException {
         Console console = surroundings.console();
         // The client loads its TLS files at the first request, after they were written.
-        String config = facts.files().contents().get(ClusterDirectory.CTL_CONFIG);
+        String config = directory.ctlConfig(cluster);
         try (ClusterClient client = new ClusterClient(config, cluster.usesRaft(), console)) {
 HostLocks locks = new HostLocks(ssh);
             List<HostFacts> hosts = facts.nodes().stream().map(Node::host).toList();
@@ -207,14 +207,6 @@ HostLocks locks = new HostLocks(ssh);
             StepRunner runner = new StepRunner(surroundings, ssh, directory, facts, client);
             // Before a step replaces the installed files, from which the base may have come.
             facts.history().writeBase(directory, facts.history().base());
-            if (plan.changesHosts()) {
-                // The directory comes first, so that an interruption does not make it outdated.
-                Revision next =
-                        Revision.after(
-                                Stream.concat(directory.revision().stream(), facts.revisions()));
-                directory.record(Revision.FILE, next.text());
-                runner.call(facts.nodes(), MemberRequest.Mark.of(Marker.REVISION, next.text()));
-            }
             for (int i = 0; i < plan.steps.size(); i++) {
                 console.line(
                         "[%d/%d] %s"
@@ -223,7 +215,12 @@ HostLocks locks = new HostLocks(ssh);
                 plan.steps.get(i).run(runner);
             }
             if (!plan.partial && !plan.awaitsRestore) {
-                saveDynamic(facts).accept(runner.view());
+                Optional<DynamicMerge> merge = facts.mergeWith(runner.view());
+if (plan.changesHosts()) {
+merge.ifPresent(runner::saveHistory);
+} else {
+saveLocally(facts, merge);
+}
             }
         } catch (StepFailure | RaftAdministration.NotDone e) {
             console.line("Failed: " + e.getMessage());

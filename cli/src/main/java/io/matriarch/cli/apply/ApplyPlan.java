@@ -104,26 +104,6 @@ final class ApplyPlan {
                 .containsAll(steps.stream().map(Step::getClass).toList());
     }
 
-    /**
-     * Refuses the changes of a directory that has missed a run, because they would undo it.
-     *
-     * @param directory empty if an earlier release has written it
-     */
-    void checkRevision(Optional<Revision> directory, List<Revision> hosts, boolean allowOutdated) {
-        if (!changesHosts()
-                || hosts.stream()
-                        .allMatch(host -> directory.filter(it -> it.includes(host)).isPresent())) {
-            return;
-        }
-        String text =
-                "another copy of this directory has changed the cluster, and this run can undo those changes";
-        if (directory.isPresent() && !allowOutdated) {
-            refuse("%s; use that copy, or see the plan with --allow-outdated --dry-run", text);
-        } else {
-            warn("%s", text);
-        }
-    }
-
     List<String> titles() {
         return steps.stream().map(Step::title).toList();
     }

@@ -41,7 +41,7 @@ public record BackupCommands(
                         SshConnections.of(cluster, sshOptions, surroundings.nap());
                 ClusterClient client =
                         new ClusterClient(
-                                ctlConfig(), cluster.usesRaft(), surroundings.console())) {
+                                directory.ctlConfig(cluster), cluster.usesRaft(), surroundings.console())) {
             String host =
                     BackupSteps.backupHost(cluster, section.repository(), awaitPrimary(client));
             Ssh ssh = new Ssh(connections, cluster, BackupSteps.BACKUP_TIMEOUT);
@@ -168,9 +168,5 @@ public record BackupCommands(
                                 new CtlError(
                                         "cluster.yml in %s has no section \"backup\"; add it, and run \"matriarchctl apply\""
                                                 .formatted(directory.path())));
-    }
-
-    private String ctlConfig() {
-        return directory.render(cluster, Renewal.NONE).contents().get(ClusterDirectory.CTL_CONFIG);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.PasswordFile;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.Databases;
@@ -18,8 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.postgresql.Driver;
 
 /**
- * Logs in from this host with each database's connection strings, prints them, and saves that of
- * libpq.
+ * For each database whose connection string or password is new: logs in from this host, prints the strings, and saves that of libpq.
  */
 record ClientLogins(
         Console console, ClusterFiles files, ClusterDirectory directory, VirtualIpProbe address) {
@@ -31,7 +31,13 @@ record ClientLogins(
                         .section(Databases.class)
                         .map(Databases::entries)
                         .orElse(List.of())) {
-            print(ConnectionString.candidates(files.cluster(), database, directory.path()));
+            List<ConnectionString> candidates = ConnectionString.candidates(files.cluster(), database, directory.path());
+            boolean known =
+                    directory.recorded(candidates.getFirst().fileName()).equals(Optional.of(candidates.getFirst().libpq() + "\n"))
+                            && !files.changed().containsKey(PasswordFile.name(database.owner()));
+            if (!known) {
+                print(candidates);
+            }
         }
     }
 

@@ -61,7 +61,7 @@ record ConnectionString(Database database, List<String> servers, Path directory)
     }
 
     Path passwordFile() {
-        return directory.resolve(PasswordFile.name(database.owner()));
+        return directory.resolve(PasswordFile.linkName(database.owner()));
     }
 
     /** Of the file with the string for libpq, in the cluster's directory. */

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.engine.host.Marker;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterSpec;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the cluster's directory has from earlier runs about the dynamic configuration.
+ * What earlier runs have recorded about the dynamic configuration. The hosts have the base, and the directory has a copy for a rebuild.
  *
  * @param base the base of {@link DynamicMerge}
  * @param creation the rest of the section {@code bootstrap}, as the database was created with it
@@ -38,7 +39,8 @@ record DynamicHistory(
                                                 && !node.host().identity().isWitness())
                         .toList();
         boolean hasData = members.stream().anyMatch(it -> it.host().has(Fact.SYSTEM_ID));
-        Optional<Map<String, Object>> recorded = parse(directory, BASE_FILE);
+        Optional<Map<String, Object>> recorded =
+AppliedSource.newest(nodes).filter(host -> host.has(Fact.BOOTSTRAP)).map(host -> YamlText.parseMapping(host.get(Fact.BOOTSTRAP), Marker.BOOTSTRAP.fileName() + " on " + host.address())).or(() -> parse(directory, BASE_FILE));
         Map<String, Object> bootstrap =
                 recorded.orElseGet(
                         () ->
@@ -99,29 +101,25 @@ record DynamicHistory(
         return DynamicConfig.patch(bootstrap, Collections.singletonMap(DCS, null));
     }
 
+    String baseText(DynamicValues next) {
+        return text("The section \"bootstrap\" of cluster.yml, as far as it was applied.", DynamicConfig.patch(creation, Map.of(DCS, next.document())));
+    }
+
     void writeBase(ClusterDirectory directory, DynamicValues next) {
-        write(
-                directory,
-                BASE_FILE,
-                "The section \"bootstrap\" of cluster.yml, as far as it was applied.",
-                DynamicConfig.patch(creation, Map.of(DCS, next.document())));
+        write(directory, BASE_FILE, baseText(next));
     }
 
     /** Saves the cluster's configuration, and advances the base where the cluster has the edit. */
     void write(ClusterDirectory directory, DynamicMerge merge) {
         writeBase(directory, merge.nextBase());
-        write(
-                directory,
-                SAVED_FILE,
-                "The cluster's dynamic configuration at the last run. A rebuild uses it.",
-                DynamicMerge.settingsOf(merge.live().document()).document());
+        write(directory, SAVED_FILE, text("The cluster's dynamic configuration at the last run. A rebuild uses it.", DynamicMerge.settingsOf(merge.live().document()).document()));
     }
 
-    private static void write(
-            ClusterDirectory directory, String name, String comment, Map<String, Object> document) {
-        String text =
-                "# Written by matriarchctl apply; do not edit it.\n# %s\n%s"
-                        .formatted(comment, YamlText.block(document));
+    private static String text(String comment, Map<String, Object> document) {
+        return "# Written by matriarchctl apply; do not edit it.\n# %s\n%s".formatted(comment, YamlText.block(document));
+    }
+
+    private static void write(ClusterDirectory directory, String name, String text) {
         if (!directory.recorded(name).equals(Optional.of(text))) {
             directory.record(name, text);
         }

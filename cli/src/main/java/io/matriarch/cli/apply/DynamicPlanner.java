@@ -34,8 +34,7 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
         }
     }
 
-    /** Shows the changes and the differences, and refuses what needs a decision. */
-    void check() {
+    void showWrites() {
         for (SettingPath path : merge.writes()) {
             plan.dynamicChanges.add(
                     SettingText.change(
@@ -46,6 +45,11 @@ record DynamicPlanner(Facts facts, DynamicMerge merge, ApplyPlan plan) {
                         path.text());
             }
         }
+    }
+
+    /** Shows the changes and the differences, and refuses what needs a decision. */
+    void check() {
+        showWrites();
         for (SettingPath path : merge.conflicts()) {
             plan.refuse(
                     "%s, and both have changed since the last run; put the cluster's value into cluster.yml, or use %s",

@@ -95,12 +95,12 @@ final class DynamicSteps {
             List<LoginRejection> before = runner.rejectedLogins();
             runner.markRestartDue(parameters);
             write(runner, merge.live(), merge.result());
-            runner.facts().history().write(runner.directory(), merge.with(merge.result()));
+            runner.saveHistory(merge.with(merge.result()));
             runner.awaitApplied(runner.facts().nodes());
             List<LoginRejection> added = rejectedSince(before, runner);
             if (!added.isEmpty()) {
                 write(runner, merge.result(), merge.live());
-                runner.facts().history().write(runner.directory(), merge);
+                runner.saveHistory(merge);
                 runner.awaitApplied(runner.facts().nodes());
                 throw new StepFailure(
                         "the change was taken back, because with it, "
@@ -162,7 +162,7 @@ final class DynamicSteps {
         }
     }
 
-    private static void replace(
+    static void replace(
             StepRunner runner, Function<ClusterView, Map<String, Object>> change)
             throws InterruptedException {
         CtlSession session = runner.client().session;

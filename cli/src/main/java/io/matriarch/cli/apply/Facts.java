@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.Takeover;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
@@ -189,7 +190,21 @@ record Facts(
                 .toList();
     }
 
+    /** The node whose existing server this run takes over, or an earlier run has begun to. */
+    Optional<Node> takeover() {
+        Optional<String> named = files.cluster().section(Takeover.class).map(Takeover::member).filter(_ -> ownSystemId().isEmpty());
+        return nodes.stream()
+                .filter(node -> node.host().has(Fact.SYSTEM_ID))
+                .filter(node -> node.host().has(Fact.TAKEOVER) || named.equals(Optional.of(node.name())))
+                .findFirst();
+    }
+
+    /** Of the cluster's database, or of the one that it takes over. */
     Optional<String> systemId() {
+        return ownSystemId().or(() -> takeover().map(node -> node.host().get(Fact.SYSTEM_ID)));
+    }
+
+    private Optional<String> ownSystemId() {
         return cluster.view()
                 .flatMap(ClusterView::systemId)
                 .or(

@@ -23,11 +23,18 @@ final class HealthWait {
     private final List<Node> nodes;
     private final MemberErrors errors = new MemberErrors();
     private final Set<String> shown = new HashSet<>();
+    private final Set<String> repaired = new HashSet<>();
     private final long start = System.nanoTime();
 
     HealthWait(StepRunner runner, List<Node> nodes) {
         this.runner = runner;
         this.nodes = nodes;
+    }
+
+    /** Shows the errors that the members have now only if they keep coming back. */
+    HealthWait afterRepair() throws InterruptedException {
+        runner.client().problems(runner.view()).stream().map(Problem::evidence).filter(it -> !it.isEmpty()).forEach(repaired::add);
+        return this;
     }
 
     void run() throws InterruptedException {
@@ -54,7 +61,9 @@ final class HealthWait {
             if (error.repeated()) {
                 throw new StepFailure("this error keeps coming back: " + error.text());
             }
-            show(error.text());
+            if (repaired.stream().noneMatch(error.text()::contains)) {
+show(error.text());
+}
         }
     }
 

@@ -47,20 +47,28 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
         if (!node.stays() && facts.systemId().isEmpty() && node.host().has(Fact.SYSTEM_ID)) {
             // The remedies for a new member would keep that server from starting.
             plan.refuse(
-                    "%s: %s has a database, and apply only creates empty clusters; leave that server and its service as they are, and either choose another postgresql.data_dir, or take it over with \"matriarch --generate-config\"",
+                    "%s: %s has a database; leave that server and its service as they are, and either choose another postgresql.data_dir, or take it over with \"matriarchctl generate cluster --from %s\"",
+                    where, node.wanted().get("postgresql.data_dir"), node.name());
+            return;
+        }
+        if (facts.takeover().isPresent() && !node.stays() && node.host().has(Fact.SYSTEM_ID) && !facts.takeover().get().equals(node)) {
+            plan.refuse(
+                    "%s: %s has another database; if that is only the empty one of Debian's package, remove it with pg_dropcluster --stop",
                     where, node.wanted().get("postgresql.data_dir"));
             return;
         }
+        boolean takenOver = facts.takeover().equals(Optional.of(node));
         boolean isNew = !node.stays() || facts.systemId().isEmpty();
         // With its own address and socket directory, a member can share the port number.
         boolean defaultSocket =
                 node.wanted().settings().keySet().stream()
-                        .noneMatch(path -> path.endsWith(".unix_socket_directories"));
+.filter(path -> path.endsWith(".unix_socket_directories"))
+.allMatch(path -> node.wanted().get(path).matches(".*run/postgresql/?(,.*)?"));
         report(node.host().get(Fact.OBSTACLE), where, isNew);
-report(node.bootConflicts(), where, isNew);
+report(takenOver ? "" : node.host().bootConflicts(), where, isNew);
         report(node.host().get(Fact.PORT_CONFLICT), where, isNew && defaultSocket);
         report(node.host().get(Fact.WARNING), where, false);
-        if (node.stays() && !node.host().has(Fact.ENABLED)) {
+        if (node.stays() && !takenOver && !node.host().has(Fact.ENABLED)) {
             show(node, "enable the unit matriarch, so that it starts at boot");
         }
     }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import java.util.stream.Collectors;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterFiles;
@@ -27,6 +28,14 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
     /** True for the parameters of extensions, which PostgreSQL does not list. */
     boolean mayNeedRestartFor(String parameter) {
         return get(Fact.RELOADABLE).lines().noneMatch(parameter::equalsIgnoreCase);
+    }
+
+    /** One line for each unit that would start the member's PostgreSQL in place of the daemon. */
+    String bootConflicts() {
+        return get(Fact.BOOT_CONFLICT)
+                .lines()
+                .map("another unit starts PostgreSQL in the member's data directory at boot; run \"%s\""::formatted)
+                .collect(Collectors.joining("\n"));
     }
 
     Identity identity() {

@@ -22,6 +22,10 @@ record LeaderSql(Ssh ssh, String host, ConfigFile installed, ConfigFile wanted) 
                 return Optional.of(new LeaderSql(ssh, node.spec().host(), installed, wanted));
             }
         }
+        if (facts.takeover().isPresent()) {
+            Node node = facts.takeover().get();
+            return Optional.of(new LeaderSql(ssh, node.spec().host(), node.wanted(), wanted));
+        }
         return facts.hosts()
                 .filter(
                         host ->

@@ -50,7 +50,7 @@ record LocaleCheck(Ssh ssh, Facts facts) {
     /** Without a leader no member joins, and the next plan checks again. */
     private List<String> inUse() {
         return LeaderSql.of(ssh, facts, facts.cluster().view())
-                .filter(sql -> facts.cluster().outage().isEmpty())
+                .filter(sql -> facts.cluster().outage().isEmpty() || facts.takeover().isPresent())
                 .map(sql -> sql.run(Stream.of(IN_USE)))
                 .orElse(List.of());
     }

@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.ClusterCheck;
 import java.util.stream.Collectors;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.host.MemberRequest;
@@ -46,12 +47,14 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
         return host.has(Fact.RUNNING);
     }
 
-    /** One line for each unit that would start this node's PostgreSQL in place of the daemon. */
-    String bootConflicts() {
-        return host.get(Fact.BOOT_CONFLICT)
-                .lines()
-                .map("another unit starts PostgreSQL in the member's data directory at boot; run \"%s\""::formatted)
-                .collect(Collectors.joining("\n"));
+    /** Whether an unfinished takeover has made the daemon responsible for this host's server. */
+    boolean hasTakenOver() {
+        return host.has(Fact.TAKEOVER) && host.has(Fact.ENABLED);
+    }
+
+    /** The parameters that it sets as the first primary, by their names in any case. */
+    Map<String, String> firstParameters() {
+        return ClusterCheck.firstParameters(files.cluster(), wanted, Integer.parseInt(host.get(Fact.DATA_VERSION)));
     }
 
     /** The paths of the changed settings, without the address lists. */

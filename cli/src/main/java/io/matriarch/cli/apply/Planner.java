@@ -1,5 +1,6 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.Takeover;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.ClusterConfigs;
@@ -60,9 +61,12 @@ final class Planner {
             plan.add(new Step.WriteFiles());
         }
         facts.sections().forEach(section -> section.beforeMembers(plan));
-        // An external DCS still has the system ID after the loss of all members.
-        if (facts.systemId().isEmpty()
+        if (facts.takeover().isPresent()) {
+            checkStrictMode();
+            new TakeoverPlanner(facts, facts.takeover().get(), plan).addSteps();
+        } else if (facts.systemId().isEmpty()
                 || facts.sections().stream().anyMatch(SectionPlanner::awaitsRestore)) {
+            // An external DCS still has the system ID after the loss of all members.
             firstStart();
         } else if (facts.cluster().outage().isEmpty()
                 || facts.leaderHasLostItsAddress() && !facts.needsNewPasswords()) {
@@ -131,6 +135,10 @@ final class Planner {
         if (plan.awaitsRestore) {
             return;
         }
+        facts.files()
+                .cluster()
+                .section(Takeover.class)
+                .ifPresent(it -> plan.refuse("cluster.yml has \"%s: %s\", but that member has no database; check its host and postgresql.data_dir, or remove that line to create an empty cluster", Takeover.KEY, it.member()));
         plan.warn(
                 "no member has data, so this %s",
                 facts.isStandbyCluster()

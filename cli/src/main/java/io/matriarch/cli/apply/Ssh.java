@@ -4,11 +4,20 @@ import io.matriarch.cli.generate.ClusterSpec;
 import java.time.Duration;
 import io.matriarch.engine.host.HostRequest;
 import java.util.Map;
-/** Calls the agent on a host of a cluster. */
-record Ssh(SshConnections connections, ClusterSpec cluster, Duration timeout) {
+import java.nio.file.Path;
+/**
+ * Calls the agent on a host of a cluster.
+ *
+ * @param cluster its name
+ */
+record Ssh(SshConnections connections, String cluster, Path configDir, Duration timeout) {
+    Ssh(SshConnections connections, ClusterSpec cluster, Duration timeout) {
+        this(connections, cluster.name(), cluster.configDir(), timeout);
+    }
+
     /** For a request that can take longer, such as a backup. */
     Ssh withTimeout(Duration other) {
-        return new Ssh(connections, cluster, other);
+        return new Ssh(connections, cluster, configDir, other);
     }
 
     /**
@@ -16,6 +25,6 @@ record Ssh(SshConnections connections, ClusterSpec cluster, Duration timeout) {
      * @throws StepFailure unless the request has succeeded
      */
     Map<String, String> call(String host, HostRequest request) {
-        return connections.to(host, timeout).call(cluster.name(), cluster.configDir(), request, timeout);
+        return connections.to(host, timeout).call(cluster, configDir, request, timeout);
     }
 }

@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.ClusterSpec;
@@ -85,8 +87,27 @@ final class SshConnections implements AutoCloseable {
         }
     }
 
+    /** Runs a short script as root on a connection of its own, and returns what it and ssh have printed by the timeout. */
+    String run(String host, String script, Duration timeout) throws InterruptedException {
+        Process ssh = shell(host);
+        try (OutputStream input = ssh.getOutputStream()) {
+            input.write((script + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException _) {
+            // ssh has exited, and its output says why.
+        }
+        if (!ssh.waitFor(timeout)) {
+            ssh.toHandle().destroyForcibly();
+        }
+        try {
+            // A shared connection of the operator can keep the pipe open.
+            return new String(ssh.getInputStream().readNBytes(ssh.getInputStream().available()), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return ErrorText.of(e);
+        }
+    }
+
     /** Starts a root shell on the host. The caller writes its script, so no secret is on a command line. */
-    Process shell(String host) {
+    private Process shell(String host) {
         List<String> command = new ArrayList<>(List.of("ssh", "-T"));
         options.forEach(option -> command.addAll(List.of("-o", option)));
         command.addAll(List.of("--", host, ROOT_SHELL));

@@ -31,6 +31,9 @@ interface Step {
         @Override
         public void run(StepRunner runner) {
             runner.directory().update(runner.facts().files());
+            if (runner.facts().files().changesSecrets()) {
+                runner.report("The subdirectory \"secrets\" has changed; update your copies of it.");
+            }
         }
     }
 

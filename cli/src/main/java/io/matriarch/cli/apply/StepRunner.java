@@ -264,6 +264,12 @@ record StepRunner(
         call(facts.nodes(), new MemberRequest.Unmark(Marker.PARAMETERS_DUE.name()));
     }
 
+    /** Saves the dynamic configuration in the directory, and the base of the next merge on the hosts too. */
+    void saveHistory(DynamicMerge merge) {
+        facts.history().write(directory, merge);
+        call(facts.nodes().stream().filter(node -> !node.spec().witness()).toList(), MemberRequest.Mark.of(Marker.BOOTSTRAP, facts.history().baseText(merge.nextBase())));
+    }
+
     /** So that a repeated run still restarts PostgreSQL, if these parameters need that. */
     void markRestartDue(List<String> parameters) {
         if (!parameters.isEmpty()) {
@@ -316,6 +322,7 @@ record StepRunner(
         long reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
         Map<String, Long> copied = new HashMap<>();
         String reason;
+        String reported = "";
         do {
             Optional<ClusterView> seen = Optional.empty();
             try {
@@ -344,7 +351,10 @@ record StepRunner(
                 reason += "; " + AllowlistCheck.REMEDY;
             }
             if (System.nanoTime() - reportAt > 0) {
-                report("waiting: " + reason);
+                if (!reason.equals(reported)) {
+report("waiting: " + reason);
+reported = reason;
+}
                 afterReport.accept(seen);
                 reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
             }

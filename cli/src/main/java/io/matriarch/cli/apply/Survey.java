@@ -46,6 +46,7 @@ record Survey(
     private static final List<BiFunction<Ssh, Facts, SectionPlanner>> SECTIONS =
             List.of(
                     AllowlistCheck::survey,
+TakeoverChecks::survey,
                     VirtualIpSurvey::take,
                     DatabasePlanner::survey,
                     BackupSurvey::take);
@@ -77,7 +78,8 @@ record Survey(
         try {
             stale =
                     LeaderSql.of(ssh, facts, cluster.view())
-                            .map(RolePasswords::new)
+                            .filter(_ -> facts.takeover().isEmpty())
+.map(RolePasswords::new)
                             .map(RolePasswords::stale);
         } catch (StepFailure e) {
             surroundings
@@ -107,8 +109,13 @@ record Survey(
             return List.of();
         }
         // The members still have the credentials of the last run.
-        try (ClusterClient client =
-                client(files.current().getOrDefault(ClusterDirectory.CTL_CONFIG, ctlConfig()))) {
+        Map<String, Object> login =
+                facts.nodes().stream()
+                        .filter(node -> node.stays() && !node.spec().witness())
+                        .map(node -> DynamicSettings.section(node.host().config().document(), "restapi.authentication"))
+                        .findFirst()
+                        .orElse(Map.of());
+        try (ClusterClient client = client(ctlConfig(Map.of("ctl", Map.of("authentication", login))))) {
             return new DynamicPreflight(ssh, facts, merge.get()).errors(client);
         }
     }
@@ -189,7 +196,7 @@ record Survey(
     }
 
     private String ctlConfig() {
-        return files.contents().get(ClusterDirectory.CTL_CONFIG);
+        return directory.ctlConfig(files.cluster());
     }
 
     /** With only these addresses, so that no request waits for a node that has yet to join. */
@@ -207,10 +214,11 @@ record Survey(
             addresses.put(
                     "raft", Map.of("partner_addrs", nodes.stream().map(Identity::raft).toList()));
         }
-        return ClusterConfigs.text(
-                DynamicConfig.patch(
-                        YamlText.parseMapping(ctlConfig(), ClusterDirectory.CTL_CONFIG),
-                        addresses));
+        return ctlConfig(addresses);
+}
+
+private String ctlConfig(Map<String, Object> changes) {
+return ClusterConfigs.text(DynamicConfig.patch(YamlText.parseMapping(ctlConfig(), ClusterDirectory.CTL_CONFIG), changes));
     }
 
     private ClusterClient client(String config) {

@@ -1,5 +1,8 @@
 package io.matriarch.cli.command;
 
+import io.matriarch.cli.apply.ExistingServer;
+import io.matriarch.cli.generate.Takeover;
+import io.matriarch.cli.apply.TakeoverSettings;
 import io.matriarch.cli.generate.ClusterCheck;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
@@ -34,7 +37,7 @@ import picocli.CommandLine.Parameters;
         name = "cluster",
         description = {
             "Generate the configuration, passwords and TLS certificates of a new cluster.",
-            "Writes a directory for each member, and a configuration for matriarchctl. Contacts no host and overwrites nothing."
+            "Writes a directory for each member, and a configuration for matriarchctl. Overwrites nothing, and contacts no host except with --from."
         })
 final class GenerateClusterCommand extends CtlCommand {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Name of the cluster.")
@@ -47,6 +50,12 @@ final class GenerateClusterCommand extends CtlCommand {
             description =
                     "A member: its name, its IP address or host name, and optionally its site.")
     private List<String> members;
+
+    @Option(
+            names = "--from",
+            paramLabel = "MEMBER",
+            description = "Read the paths, parameters and access rules of the running PostgreSQL server on this member's host, over SSH. apply then takes that server over.")
+    private Optional<String> from = Optional.empty();
 
     @Option(
             names = "--database",
@@ -163,7 +172,7 @@ final class GenerateClusterCommand extends CtlCommand {
         console()
                 .line(
                         """
-                Created the files of cluster "%s" in "%s". Keep that directory safe: it has the passwords and the CA's key.
+                Created the files of cluster "%s" in "%s". cluster.yml can go into git. Keep a copy of its subdirectory "secrets" in a safe place.
                   PostgreSQL programs:  %s
                   Data directory:       %s
                   Replication:          %s
@@ -176,6 +185,10 @@ final class GenerateClusterCommand extends CtlCommand {
                                         postgresql.get("data_dir"),
                                         StrictMode.describe(DynamicSettings.of(cluster)),
                                         directory.expiry()));
+        if (from.isPresent()) {
+            console().line("To see what changes on the server, and to take it over, run:\n  " + InstallSteps.apply(path));
+            return Verdict.DONE;
+        }
         console().line(InstallSteps.of(path, cluster.nodes()));
         console()
                 .line(
@@ -195,11 +208,30 @@ final class GenerateClusterCommand extends CtlCommand {
                             .formatted(dcsFile.get()));
         }
         String section = dcs.keySet().stream().findFirst().orElse(ClusterSpec.RAFT);
-        Map<String, Object> settings =
-                DynamicConfig.patch(DynamicConfig.patch(paths(), dcs), written);
-        return new ClusterSpec(name, nodes, clientHosts, configDir, section, settings)
-                .withDefaults(!asynchronous)
-                .with(sections());
+        Map<String, Object> settings = DynamicConfig.patch(DynamicConfig.patch(from.isEmpty() ? paths() : Map.of(), dcs), written);
+        ClusterSpec cluster = new ClusterSpec(name, nodes, clientHosts, configDir, section, settings).withDefaults(!asynchronous).with(sections());
+        return from.map(member -> withServer(cluster, member, written)).orElse(cluster);
+    }
+
+    /**
+     * @param written the operator's settings, which win over the server's
+     */
+    private ClusterSpec withServer(ClusterSpec cluster, String name, Map<String, Object> written) {
+        if (binDir.isPresent() || dataDir.isPresent()) {
+            throw new CtlError("--from takes the paths from the server, so it cannot be combined with --bin-dir or --data-dir");
+        }
+        ClusterNode member =
+                cluster.members().stream()
+                        .filter(it -> it.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(() -> new CtlError("--from needs the name of a member, such as " + cluster.members().getFirst().name()));
+        ExistingServer server = ExistingServer.read(cluster, member, surroundings().nap());
+        ClusterSpec result = new TakeoverSettings(server).applyTo(cluster, member).patched(written);
+        if (!server.hasSuperuserPassword() || DynamicSettings.section(written, "postgresql.authentication.superuser").containsKey("password")) {
+            return result;
+        }
+        String password = console().secret("Password of the role postgres, which the members need");
+        return result.patched(Map.of("postgresql", Map.of("authentication", Map.of("superuser", Map.of("password", password)))));
     }
 
     private List<Section> sections() {
@@ -212,7 +244,8 @@ final class GenerateClusterCommand extends CtlCommand {
                             Set.of(),
                             Set.of()));
         }
-        backup.section().ifPresent(sections::add);
+        from.map(Takeover::new).ifPresent(sections::add);
+backup.section().ifPresent(sections::add);
         virtualIp.section().ifPresent(sections::add);
         return sections;
     }

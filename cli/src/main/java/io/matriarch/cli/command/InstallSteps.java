@@ -16,9 +16,13 @@ final class InstallSteps {
                 .collect(
                         Collectors.joining(
                                 "",
-                                "To apply this over SSH, run:\n  matriarchctl apply %s\n\nWithout SSH, copy each directory to its host, and run \"sh install.sh\" in it as root:"
-                                        .formatted(word(directory)),
+                                "To apply this over SSH, run:\n  %s\n\nWithout SSH, copy each directory to its host, and run \"sh install.sh\" in it as root:"
+                                        .formatted(apply(directory)),
                                 ""));
+    }
+
+    static String apply(Path directory) {
+        return "matriarchctl apply " + word(directory);
     }
 
     /** The start of a command line for the generated cluster. */

@@ -45,7 +45,7 @@ public final class RootCommand implements Callable<Integer> {
                     HistoryCommand.class,
                     ListCommand.class,
                     ListBackupsCommand.class,
-                    PauseCommand.class,
+                    MayStopCommand.class, PatchCommand.class, PauseCommand.class,
                     PromoteClusterCommand.class,
                     QueryCommand.class,
                     RaftCommand.class,

@@ -21,7 +21,7 @@ public final class BackupCertificates {
 
     public static final String REPOSITORY = "repository";
 
-    private static final String CA = "backup-tls/ca.pem";
+    private static final String CA = SecretFiles.BACKUP_TLS + "ca.pem";
 
     private BackupCertificates() {}
 
@@ -36,7 +36,7 @@ public final class BackupCertificates {
     }
 
     private static String path(Optional<ClusterNode> member) {
-        return "backup-tls/%s.pem"
+        return SecretFiles.BACKUP_TLS + "%s.pem"
                 .formatted(member.map(it -> MEMBER + "-" + it.name()).orElse(REPOSITORY));
     }
 
@@ -55,7 +55,7 @@ public final class BackupCertificates {
     /** It is replaced together with the cluster's CA, because a host may have been compromised. */
     private static CertificateAuthority ca(Section.Inputs inputs)
             throws GeneralSecurityException, IOException {
-        Path file = inputs.directory().resolve(CA);
+        Path file = inputs.directory().find(CA);
         if (!Files.exists(file)
                 || inputs.renewal() == Renewal.SWITCH_CA
                         && CaFiles.read(inputs.directory()).trusted().size() > 1) {
@@ -71,7 +71,7 @@ public final class BackupCertificates {
             Optional<ClusterNode> member,
             String host)
             throws GeneralSecurityException, IOException {
-        Path file = inputs.directory().resolve(path(member));
+        Path file = inputs.directory().find(path(member));
         List<String> hosts = List.of(host);
         String name = member.isPresent() ? MEMBER : REPOSITORY;
         return inputs.renewal() != Renewal.CERTIFICATES && ca.hasIssued(file, hosts, inputs.now())

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public final class BackupKey {
     /** In the cluster's directory. */
-    public static final String FILE = "backup-encryption.key";
+    public static final String FILE = SecretFiles.PREFIX + "backup-encryption.key";
 
     private BackupKey() {}
 
@@ -28,7 +28,7 @@ public final class BackupKey {
         if (key.filter(it -> !it.matches("\\P{Cntrl}+")).isPresent()) {
             throw new CtlError(
                     "\"%s\" must have one line, the encryption key of the backups; restore it from your copy"
-                            .formatted(directory.path().resolve(FILE)));
+                            .formatted(new SecretFiles(directory.path()).find(FILE)));
         }
         return key.map(it -> with(cluster, it)).orElse(cluster);
     }

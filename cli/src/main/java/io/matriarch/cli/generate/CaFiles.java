@@ -26,9 +26,8 @@ record CaFiles(
         List<X509Certificate> trusted,
         Optional<CertificateAuthority> next,
         List<Map.Entry<String, String>> changes) {
-    static final String NEXT_KEY = "ca-next.key";
+    static final String NEXT_KEY = SecretFiles.PREFIX + "ca-next.key";
 
-    private static final String KEY = "ca.key";
 
     static CaFiles create(String cluster, Instant now)
             throws GeneralSecurityException, IOException {
@@ -38,19 +37,21 @@ record CaFiles(
                 ca,
                 trusted,
                 Optional.empty(),
-                List.of(Map.entry(KEY, ca.keyPem()), bundle(trusted)));
+                List.of(Map.entry(SecretFiles.CA_KEY, ca.keyPem()), bundle(trusted)));
     }
 
-    static CaFiles read(Path directory) throws GeneralSecurityException, IOException {
-        List<X509Certificate> bundle =
-                Pem.certificates(directory.resolve(ClusterConfigs.CA_CERTIFICATE));
+    /** Without its key, the CA can only be replaced. */
+    static CaFiles read(SecretFiles secrets) throws GeneralSecurityException, IOException {
+        List<X509Certificate> bundle = Pem.certificates(secrets.find(SecretFiles.CA_BUNDLE));
+        Path key = secrets.find(SecretFiles.CA_KEY);
         CertificateAuthority signer =
-                CertificateAuthority.find(bundle, directory.resolve(KEY))
-                        .orElseThrow(() -> new IOException("ca.key does not match ca.crt"));
+                Files.notExists(key)
+                        ? CertificateAuthority.withoutKey(bundle.getFirst())
+                        : CertificateAuthority.find(bundle, key).orElseThrow(() -> new IOException("ca.key does not match ca.crt"));
         if (bundle.indexOf(signer.certificate()) > 0) {
             return new CaFiles(signer, bundle, Optional.empty(), List.of());
         }
-        Path nextKey = directory.resolve(NEXT_KEY);
+        Path nextKey = secrets.find(NEXT_KEY);
         Optional<CertificateAuthority> next =
                 Files.exists(nextKey)
                         ? CertificateAuthority.find(bundle.subList(1, bundle.size()), nextKey)
@@ -86,7 +87,7 @@ record CaFiles(
                     next.get(),
                     trusted,
                     Optional.empty(),
-                    List.of(Map.entry(KEY, next.get().keyPem())));
+                    List.of(Map.entry(SecretFiles.CA_KEY, next.get().keyPem())));
         }
         if (step == Renewal.DROP_OLD_CA && isSwitched()) {
             List<X509Certificate> one = List.of(signer.certificate());
@@ -97,6 +98,6 @@ record CaFiles(
 
     private static Map.Entry<String, String> bundle(List<X509Certificate> certificates)
             throws GeneralSecurityException, IOException {
-        return Map.entry(ClusterConfigs.CA_CERTIFICATE, CertificateAuthority.pem(certificates));
+        return Map.entry(SecretFiles.CA_BUNDLE, CertificateAuthority.pem(certificates));
     }
 }

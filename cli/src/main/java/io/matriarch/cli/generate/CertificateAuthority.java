@@ -29,9 +29,9 @@ final class CertificateAuthority {
     private static final int DNS_NAME = 2;
 
     private final X509Certificate certificate;
-    private final PrivateKey key;
+    private final Optional<PrivateKey> key;
 
-    private CertificateAuthority(X509Certificate certificate, PrivateKey key) {
+    private CertificateAuthority(X509Certificate certificate, Optional<PrivateKey> key) {
         this.certificate = certificate;
         this.key = key;
     }
@@ -40,7 +40,18 @@ final class CertificateAuthority {
             throws GeneralSecurityException, IOException {
         KeyPair keys = newKeys();
         return new CertificateAuthority(
-                CertificateBuilder.ofCa(cluster, keys, now, now.plus(LIFETIME)), keys.getPrivate());
+                CertificateBuilder.ofCa(cluster, keys, now, now.plus(LIFETIME)), Optional.of(keys.getPrivate()));
+    }
+
+    static CertificateAuthority withoutKey(X509Certificate certificate) {
+        return new CertificateAuthority(certificate, Optional.empty());
+    }
+
+    private PrivateKey key() {
+        return key.orElseThrow(() ->
+                new CtlError(
+                        "Could not issue a certificate, because %s is missing; restore it from your copy, or first replace the CA with --add-ca and --switch-ca"
+                                .formatted(SecretFiles.CA_KEY)));
     }
 
     /** Empty if the key belongs to no certificate of the bundle. */
@@ -49,7 +60,7 @@ final class CertificateAuthority {
         PrivateKey key = Pem.key(keyFile);
         for (X509Certificate certificate : bundle) {
             if (Pem.matches(key, certificate)) {
-                return Optional.of(new CertificateAuthority(certificate, key));
+                return Optional.of(new CertificateAuthority(certificate, Optional.of(key)));
             }
         }
         return Optional.empty();
@@ -69,9 +80,32 @@ final class CertificateAuthority {
                             .filter(name -> name.get(0).equals(DNS_NAME))
                             .map(name -> name.get(1))
                             .collect(Collectors.toSet());
-            return names.equals(Set.copyOf(hosts)) && !CertificateCheck.expiresSoon(issued, now);
+            // Without the key, a member's certificate serves as a client's until the CA is replaced.
+            return key.isEmpty()
+                    ? hosts.isEmpty() || names.equals(Set.copyOf(hosts))
+                    : names.equals(Set.copyOf(hosts)) && !CertificateCheck.expiresSoon(issued, now);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             // The file is missing, damaged or from another CA.
+            return false;
+        }
+    }
+
+    /** False for a file that is missing or damaged, which is simply issued again. */
+    static boolean isOfAnotherCa(Path file, List<X509Certificate> trusted) {
+        X509Certificate issued;
+        try {
+            issued = Pem.certificates(file).getFirst();
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException _) {
+            return false;
+        }
+        return trusted.stream().noneMatch(ca -> hasSigned(ca, issued));
+    }
+
+    private static boolean hasSigned(X509Certificate ca, X509Certificate issued) {
+        try {
+            issued.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }
@@ -89,7 +123,7 @@ final class CertificateAuthority {
     }
 
     String keyPem() {
-        return pem("PRIVATE KEY", key.getEncoded());
+        return pem("PRIVATE KEY", key().getEncoded());
     }
 
     /**
@@ -109,7 +143,7 @@ final class CertificateAuthority {
         KeyPair keys = newKeys();
         X509Certificate issued =
                 new CertificateBuilder(name, hosts, keys.getPublic(), now, expiry)
-                        .signedBy(certificate, key);
+                        .signedBy(certificate, key());
         return pem("CERTIFICATE", issued.getEncoded())
                 + pem("PRIVATE KEY", keys.getPrivate().getEncoded());
     }

@@ -1,5 +1,9 @@
 package io.matriarch.cli.generate;
 
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.config.LocalConfig;
+import io.matriarch.engine.config.guc.PostgresParameters;
+import io.matriarch.engine.model.Role;
 import io.matriarch.cli.client.ConfiguredSessions;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.config.PlugIns;
@@ -49,14 +53,21 @@ public final class ClusterCheck {
      */
     public static List<Problem> problems(ClusterSpec cluster, UnaryOperator<String> places) {
         ClusterCheck check = new ClusterCheck(cluster, places);
-        PlugIns plugIns =
-                Declarations.stores().contains(cluster.dcs())
-                        ? PlugIns.NONE
-                        : DcsProviders.find(ConfiguredSessions.home()).plugIns();
+        PlugIns plugIns = plugIns(cluster);
         check.checkCommonAddresses();
         check.checkSites();
         cluster.members().forEach(member -> check.checkMember(member, plugIns));
         return List.copyOf(check.problems);
+    }
+
+    private static PlugIns plugIns(ClusterSpec cluster) {
+        return Declarations.stores().contains(cluster.dcs()) ? PlugIns.NONE : DcsProviders.find(ConfiguredSessions.home()).plugIns();
+    }
+
+    /** The parameters that a member with this file sets as the first primary. */
+    public static Map<String, String> firstParameters(ClusterSpec cluster, ConfigFile member, int major) {
+        LocalConfig local = ConfigLoader.load(Optional.empty(), ConfigLoader.inline(member.text()), false, plugIns(cluster)).config();
+        return PostgresParameters.forVersion(EffectiveConfig.atStartup(local, Map.of()).postgresql(), major, cluster.name(), Role.PRIMARY);
     }
 
     /** Throws if a problem has one of these grades, and otherwise reports all as warnings. */

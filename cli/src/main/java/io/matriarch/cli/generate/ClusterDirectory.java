@@ -1,5 +1,6 @@
 package io.matriarch.cli.generate;
 
+import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.config.value.EncodedText;
 import io.matriarch.engine.config.value.Problem;
@@ -39,6 +40,7 @@ public final class ClusterDirectory {
     static final String INSTALLER = "install.sh";
 
     private final Path directory;
+private final SecretFiles secrets;
     private final Instant now;
     private final Instant expiry;
 
@@ -47,7 +49,8 @@ public final class ClusterDirectory {
      */
     public ClusterDirectory(Path directory, Instant now, Duration validity) {
         this.directory = directory.toAbsolutePath().normalize();
-        this.now = now;
+        this.secrets = new SecretFiles(this.directory);
+this.now = now;
         this.expiry = now.plus(validity).truncatedTo(ChronoUnit.SECONDS);
     }
 
@@ -70,21 +73,61 @@ public final class ClusterDirectory {
 
     /** Creates the directory, which must not exist. */
     public void create(ClusterSpec cluster) {
+        checkAbsent();
+        try {
+            Map<String, String> files = render(cluster, CaFiles.create(cluster.name(), now), Renewal.CERTIFICATES).changed();
+            SecretExtraction source = new SecretExtraction(ClusterSpecFile.text(cluster), new Passwords(Map.of()));
+            files.put(ClusterSpecFile.NAME, source.text());
+            files.put(Passwords.FILE, source.passwords().text());
+            files.put(Revision.FILE, Revision.FIRST.text());
+            create(files);
+        } catch (IOException | GeneralSecurityException e) {
+            throw failure("create the cluster's files", e);
+        }
+    }
+
+    private void checkAbsent() {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             throw new CtlError(
                     "\"%s\" already exists; choose another --output, or edit its cluster.yml and run \"matriarchctl apply\""
                             .formatted(directory));
         }
+    }
+
+    private void create(Map<String, String> files) throws IOException {
+        Map<String, String> all = new LinkedHashMap<>(files);
+        all.put(SecretFiles.GITIGNORE, SecretFiles.IGNORED);
+        PrivateFiles.create(directory, all);
+        secrets.linkPasswordFiles();
+    }
+
+    /**
+     * Creates the directory, which must not exist, from what a member's host has.
+     *
+     * @param keyPair of that member, which serves as that of matriarchctl
+     */
+    public void recover(String source, String passwords, String ca, String keyPair) {
+        checkAbsent();
         try {
-            Map<String, String> files =
-                    render(cluster, CaFiles.create(cluster.name(), now), Renewal.CERTIFICATES)
-                            .changed();
-            files.put(ClusterSpecFile.NAME, ClusterSpecFile.text(cluster));
-            files.put(Revision.FILE, Revision.FIRST.text());
-            PrivateFiles.create(directory, files);
-        } catch (IOException | GeneralSecurityException e) {
+            create(Map.of(ClusterSpecFile.NAME, source, Passwords.FILE, passwords, SecretFiles.CA_BUNDLE, ca, SecretFiles.CTL_PEM, keyPair));
+        } catch (IOException e) {
             throw failure("create the cluster's files", e);
         }
+    }
+
+    /** The text of {@code cluster.yml}. */
+    public String source() {
+        return ConfigLoader.text(directory.resolve(ClusterSpecFile.NAME));
+    }
+
+    public Passwords passwords() {
+        return Passwords.read(directory, _ -> {});
+    }
+
+    /** A configuration of matriarchctl that needs no generated file, which a new checkout lacks. */
+    public String ctlConfig(ClusterSpec cluster) {
+        return ClusterConfigs.text(
+                new ClusterConfigs(cluster).ofCtl(secrets.find(SecretFiles.CA_BUNDLE).toString(), secrets.find(SecretFiles.CTL_PEM).toString()));
     }
 
     /**
@@ -127,6 +170,11 @@ public final class ClusterDirectory {
                     deleteIfOfNode(entry);
                 }
             }
+            for (Path keyPair : SecretFiles.list(directory.resolve(SecretFiles.MEMBERS))) {
+                if (!files.contents().containsKey(SecretFiles.MEMBERS + keyPair.getFileName())) {
+                    Files.delete(keyPair);
+                }
+            }
         } catch (IOException e) {
             throw failure("delete the files that are no longer used", e);
         }
@@ -156,7 +204,7 @@ public final class ClusterDirectory {
 
     /** The text that {@link #record} has written, if the file exists. */
     public Optional<String> recorded(String name) {
-        Path file = directory.resolve(name);
+Path file = secrets.find(name);
         try {
             return Files.exists(file)
                     ? Optional.of(EncodedText.readLimited(file))
@@ -206,7 +254,7 @@ public final class ClusterDirectory {
                             }
                         });
         // Last, so that the node counts as added only when all its files exist.
-        files.put(ClusterSpecFile.NAME, ClusterSpecFile.text(after.cluster()));
+        files.put(ClusterSpecFile.NAME, ClusterSpecFile.textWith(directory.resolve(ClusterSpecFile.NAME), node));
         write(files);
         return kept;
     }
@@ -234,6 +282,7 @@ public final class ClusterDirectory {
     private void write(Map<String, String> files) {
         try {
             PrivateFiles.write(directory, files);
+secrets.linkPasswordFiles();
         } catch (IOException e) {
             throw failure("write the files", e);
         }
@@ -241,16 +290,13 @@ public final class ClusterDirectory {
 
     /** Refuses a replaced CA, because its certificates would disconnect the members. */
     private CaFiles readCa(ClusterSpec cluster) throws GeneralSecurityException, IOException {
-        CaFiles ca = CaFiles.read(directory);
+        CaFiles ca = CaFiles.read(secrets);
         for (ClusterNode node : cluster.nodes()) {
-            Path trusted =
-                    directory.resolve(ClusterFiles.path(node, ClusterConfigs.CA_CERTIFICATE));
-            if (Files.exists(trusted)
-                    && !Pem.certificates(trusted).contains(ca.signer().certificate())) {
+            Path keyPair = secrets.find(SecretFiles.keyPairOf(node));
+            if (CertificateAuthority.isOfAnotherCa(keyPair, ca.trusted())) {
                 throw new CtlError(
-                        "\"%s\" does not contain the CA in \"%s\", so that member would refuse the new certificates; restore the cluster's ca.crt and ca.key"
-                                .formatted(
-                                        trusted, directory.resolve(ClusterConfigs.CA_CERTIFICATE)));
+                        "\"%s\" is not from the CA in \"%s\", so that member would refuse the new certificates; restore the cluster's ca.crt and ca.key"
+                                .formatted(keyPair, secrets.find(SecretFiles.CA_BUNDLE)));
             }
         }
         return ca;
@@ -264,12 +310,13 @@ public final class ClusterDirectory {
         ca.changes().forEach(change -> files.put(change.getKey(), change.getValue()));
         files.put(CTL_CONFIG, ConfigFile.generate(configs.ofCtl(directory)));
         files.put("prometheus.yml", ConfigFile.generate(configs.ofPrometheus()));
-        files.put(
-                ClusterConfigs.CTL_PEM,
-                certificate(ca, renew, ClusterConfigs.CTL_PEM, "matriarchctl", List.of()));
+        files.put(SecretFiles.CTL_PEM, certificate(ca, renew, SecretFiles.CTL_PEM, "matriarchctl", List.of()));
+        files.put(ClusterConfigs.CTL_PEM, files.get(SecretFiles.CTL_PEM));
+        files.put(ClusterConfigs.CA_CERTIFICATE, CertificateAuthority.pem(ca.trusted()));
         for (ClusterNode node : cluster.nodes()) {
-            String pem = ClusterFiles.path(node, ClusterConfigs.MEMBER_PEM);
+            String pem = SecretFiles.keyPairOf(node);
             files.put(pem, certificate(ca, renew, pem, node.name(), hosts(cluster, node)));
+            files.put(ClusterFiles.path(node, ClusterConfigs.MEMBER_PEM), files.get(pem));
             files.put(
                     ClusterFiles.path(node, MEMBER_CONFIG),
                     ConfigFile.generate(configs.ofNode(node, cluster.configDir())));
@@ -280,12 +327,12 @@ public final class ClusterDirectory {
         }
         for (Section section : cluster.sections()) {
             files.putAll(
-                    section.files(new Section.Inputs(cluster, directory, now, expiry, renewal)));
+                    section.files(new Section.Inputs(cluster, secrets, now, expiry, renewal)));
         }
         Map<String, String> current = new HashMap<>();
         for (String name : files.keySet()) {
-            if (Files.exists(directory.resolve(name))) {
-                current.put(name, EncodedText.readLimited(directory.resolve(name)));
+            if (Files.exists(secrets.find(name))) {
+current.put(name, EncodedText.readLimited(secrets.find(name)));
             }
         }
         Renewal step =
@@ -303,8 +350,8 @@ public final class ClusterDirectory {
     private String certificate(
             CaFiles ca, boolean renew, String file, String name, List<String> hosts)
             throws GeneralSecurityException, IOException {
-        return !renew && ca.signer().hasIssued(directory.resolve(file), hosts, now)
-                ? EncodedText.readLimited(directory.resolve(file))
+        return !renew && ca.signer().hasIssued(secrets.find(file), hosts, now)
+                ? EncodedText.readLimited(secrets.find(file))
                 : ca.signer().issue(name, hosts, now, expiry);
     }
 

@@ -65,6 +65,11 @@ public record ClusterFiles(
         return changed;
     }
 
+    /** Whether the subdirectory with the secrets changes, so that its copies become outdated. */
+    public boolean changesSecrets() {
+        return changed().keySet().stream().anyMatch(name -> name.startsWith(SecretFiles.PREFIX));
+    }
+
     /** Whether a member's file on disk has other values in {@code bootstrap.dcs}. */
     public boolean changesDynamicSettings() {
         return changed().keySet().stream()

@@ -111,7 +111,7 @@ public record ClusterNode(
         }
     }
 
-    boolean hasIpAddress() {
+    public boolean hasIpAddress() {
         return isIpAddress(host);
     }
 

@@ -106,6 +106,11 @@ public record ClusterSpec(
         return new ClusterSpec(name, all, clientHosts, configDir, dcs, settings).with(sections);
     }
 
+    /** Changes the common settings, in which null removes one. */
+    public ClusterSpec patched(Map<String, Object> changes) {
+        return new ClusterSpec(name, nodes, clientHosts, configDir, dcs, DynamicConfig.patch(settings, changes), sections);
+    }
+
     /** Replaces the sections, and checks them. */
     public ClusterSpec with(List<Section> replacement) {
         ClusterSpec cluster =

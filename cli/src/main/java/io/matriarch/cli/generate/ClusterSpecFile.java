@@ -25,8 +25,8 @@ final class ClusterSpecFile {
                             BackupSection::read,
                             "databases",
                             Databases::read,
-                            "ssh",
-                            SshOptions::read,
+                            "ssh", SshOptions::read,
+Takeover.KEY, Takeover::read,
                             VirtualIp.KEY,
                             VirtualIp::read));
 
@@ -60,12 +60,23 @@ final class ClusterSpecFile {
     static ClusterSpec read(Path path, Set<Problem.Grade> refused, Consumer<String> warnings) {
         SettingsFile file = SettingsFile.read(path, warnings, ClusterSpecFile::isEssential);
         ClusterSpecFile reader = new ClusterSpecFile(file.places());
-        ClusterSpec cluster = reader.cluster(file.values());
+        ClusterSpec cluster = reader.cluster(Passwords.read(path.toAbsolutePath().getParent(), warnings).resolve(file.values(), path));
         List<Problem> ofSettings = ClusterCheck.problems(cluster, reader::placeOfSetting);
         reader.problems.addAll(
                 MisplacedKeys.withHints(ofSettings, cluster, reader::placeOfSetting));
         ClusterCheck.report(reader.problems, refused, warnings);
         return cluster;
+    }
+
+    /** The document of a file that was read before, with its secrets. */
+    static Map<String, Object> values(Path path) {
+        return Passwords.read(path.getParent(), _ -> {}).resolve(SettingsFile.read(path, _ -> {}).values(), path);
+    }
+
+    /** The text of a file that was read before, with one more node. Its references stay. */
+    static String textWith(Path path, ClusterNode node) {
+        SettingsFile file = SettingsFile.read(path, _ -> {});
+        return text(new ClusterSpecFile(file.places()).cluster(file.values()).with(node));
     }
 
     /** Whether the path is a member, a part of a section, or a setting that was generated. */

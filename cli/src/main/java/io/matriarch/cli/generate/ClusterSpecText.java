@@ -23,6 +23,7 @@ final class ClusterSpecText {
             # A member can also have site, witness, postgres_port, rest_port, raft_port and its own settings.
             """;
 
+    private static final String TAKEOVER = "\n# The first run makes this member's existing server the primary.\n";
     private static final String SETTINGS =
             """
 
@@ -77,6 +78,9 @@ final class ClusterSpecText {
         cluster.sections().forEach(section -> present.putAll(section.document()));
         if (!cluster.clientHosts().isEmpty()) {
             present.put("client_hosts", cluster.clientHosts());
+        }
+        if (present.containsKey(Takeover.KEY)) {
+            text.append(TAKEOVER).append(yaml(Takeover.KEY, present.get(Takeover.KEY)));
         }
         for (OptionalKey optional : OPTIONAL_KEYS) {
             Object value = present.get(optional.key());

@@ -134,7 +134,7 @@ public record Databases(List<Database> entries, Set<String> renewed, Set<String>
     public Map<String, String> files(Inputs inputs) throws IOException {
         Map<String, String> files = new LinkedHashMap<>();
         for (String owner : owners()) {
-            Path file = inputs.directory().resolve(PasswordFile.name(owner));
+            Path file = inputs.directory().find(PasswordFile.name(owner));
             String text =
                     Files.exists(file) && !renewed.contains(owner)
                             ? EncodedText.readLimited(file)

@@ -17,7 +17,7 @@ public interface Section {
      * @param expiry of a certificate that is issued now
      */
     record Inputs(
-            ClusterSpec cluster, Path directory, Instant now, Instant expiry, Renewal renewal) {}
+            ClusterSpec cluster, SecretFiles directory, Instant now, Instant expiry, Renewal renewal) {}
 
     /** Its key and value in {@code cluster.yml}. */
     Map<String, Object> document();

@@ -33,7 +33,7 @@ public record SettingsFile(Map<String, Object> values, Places places) {
             Pattern.compile(
                     ".*password|token|(secret|access|encryption)_key|repo\\d+-.*-(pass|key|key-secret|token)");
     private static final Set<String> NAME_KEYS =
-            Set.of("username", "name", "cluster", "site", "owner");
+            Set.of("username", "name", "cluster", "site", "owner", Takeover.KEY);
 
     /** The parser's message for a password that begins with a special character quotes it. */
     private static final String QUOTED_VALUE =
@@ -105,7 +105,7 @@ public record SettingsFile(Map<String, Object> values, Places places) {
     }
 
     /** Loads each scalar as the text that was written. */
-    private static Yaml literalLoader() {
+    static Yaml literalLoader() {
         Resolver onlyMerges =
                 new Resolver() {
                     @Override

@@ -28,7 +28,7 @@ public final class StrictMode {
         return isSynchronous(dynamic) && ClusterSettings.of(dynamic).synchronous().strict();
     }
 
-    static boolean isSynchronous(Map<String, Object> dynamic) {
+    public static boolean isSynchronous(Map<String, Object> dynamic) {
         return ClusterSettings.of(dynamic).synchronousMode() != Settings.SynchronousMode.OFF;
     }
 

@@ -46,7 +46,7 @@ public record MemberCheckApi(MemberApi api) {
     }
 
     /** Why the member's PostgreSQL would not start again. */
-    List<String> restartErrors(Member member) {
+    public List<String> restartErrors(Member member) {
         return post(member, "/restart-check", RestartCheckDocument.class)
                 .map(RestartCheckDocument::errors)
                 .orElse(List.of());

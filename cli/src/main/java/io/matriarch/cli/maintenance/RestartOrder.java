@@ -74,10 +74,21 @@ final class RestartOrder {
         if (!selected.contains(leader)) {
             return;
         }
-        if (replicas.stream().noneMatch(this::canTakeOver)) {
-            restartLeader(
-                    plan, replicas.isEmpty() ? "there is no replica" : "no replica can take over");
+        if (!addSwitchover(plan)) {
+            restartLeader(plan, replicas.isEmpty() ? "there is no replica" : "no replica can take over");
             return;
+        }
+        restart(
+                plan,
+                leader,
+                "restart " + leader + ", unless the switchover has restarted it",
+                false);
+    }
+
+    /** Returns false, and adds nothing, if no replica can take over. */
+    boolean addSwitchover(Plan plan) {
+        if (replicas.stream().noneMatch(this::canTakeOver)) {
+            return false;
         }
         refuseSuccessorsWithoutSlots(plan);
         checkHostsOfSuccessors(plan);
@@ -86,11 +97,7 @@ final class RestartOrder {
         if (!picture.isStandbyCluster()) {
             plan.note("unlogged tables are empty after the switchover");
         }
-        restart(
-                plan,
-                leader,
-                "restart " + leader + ", unless the switchover has restarted it",
-                false);
+        return true;
     }
 
     /**
@@ -163,7 +170,7 @@ final class RestartOrder {
                                         : " Writes fail until it is back."));
     }
 
-    private List<String> selectedReplicas() {
+    List<String> selectedReplicas() {
         return replicas.stream().map(Member::name).filter(selected::contains).toList();
     }
 

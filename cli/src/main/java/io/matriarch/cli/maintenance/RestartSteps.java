@@ -103,13 +103,13 @@ final class RestartSteps {
     }
 
     /** Waits until all members run, and the replicas have replayed what the leader had by then. */
-    private ClusterHealth awaitHealthy(RunContext context) throws InterruptedException {
+    ClusterHealth awaitHealthy(RunContext context) throws InterruptedException {
         ClusterHealth first = await(context, health -> Optional.empty());
         long position = first.status(first.view().leader().orElseThrow()).position();
         return await(context, health -> health.behind(position));
     }
 
-    private ClusterHealth await(
+    ClusterHealth await(
             RunContext context, Function<ClusterHealth, Optional<String>> obstacle)
             throws InterruptedException {
         AtomicReference<ClusterHealth> last = new AtomicReference<>();
@@ -145,7 +145,7 @@ final class RestartSteps {
         }
     }
 
-    private static StepFailure leaderChanged(ClusterView view) {
+    static StepFailure leaderChanged(ClusterView view) {
         return new StepFailure(
                 "the leader has changed since the plan was made, to "
                         + view.leader().orElse("no member"));

@@ -71,7 +71,8 @@ public final class RollingRestart implements Procedure {
                 earlier.isPresent() && earlier.get().data().get(TO_REPLACE) instanceof Map<?, ?> map
                         ? Json.keyed(map)
                         : select(health);
-        check(plan, picture, health, toReplace.keySet());
+        RestartChecks checks = new RestartChecks(session);
+checks.checkCluster(plan, picture, health, toReplace.keySet());
         if (plan.hasObstacles()) {
             return plan;
         }
@@ -94,32 +95,10 @@ public final class RollingRestart implements Procedure {
         if (selected.isEmpty()) {
             return plan.note("no member needs a restart");
         }
-        checkRestarts(plan, members, selected);
+        checks.checkRestarts(plan, members, selected);
         RestartSteps steps = new RestartSteps(session.api(), health.statuses().keySet(), timeout);
         new RestartOrder(picture, health, selected, steps).addTo(plan);
         return plan.data(TO_REPLACE, toReplace);
-    }
-
-    /** A restarted server must start, and must be able to replicate again. */
-    private void checkRestarts(Plan plan, List<Member> members, Set<String> selected) {
-        MemberCheckApi checks = new MemberCheckApi(session.api());
-        List<Member> restarting =
-                members.stream().filter(it -> selected.contains(it.name())).toList();
-        for (Member member : restarting) {
-            checks.restartErrors(member)
-                    .forEach(
-                            error ->
-                                    plan.obstacle(
-                                            "PostgreSQL on %s would not start again: %s"
-                                                    .formatted(member.name(), error)));
-        }
-        for (LoginRejection rejection : checks.rejectedLogins(members)) {
-            if (rejection.stopsReplication()) {
-                plan.obstacle(rejection.text() + "; correct pg_hba or the password first");
-            } else {
-                plan.note(rejection.text());
-            }
-        }
     }
 
     private Map<String, Object> select(ClusterHealth health) {
@@ -129,50 +108,5 @@ public final class RollingRestart implements Procedure {
                         (name, status) ->
                                 startTimes.put(name, onlyPending ? "" : status.startTime()));
         return startTimes;
-    }
-
-    private void check(
-            Plan plan, ClusterPicture picture, ClusterHealth health, Set<String> expected) {
-        if (picture.settings().pause()) {
-            plan.obstacle(
-                    "maintenance mode is on, so a member that fails would be neither started nor"
-                            + " replaced; run \"matriarchctl resume\" first");
-        }
-        if (picture.view().failover().isPresent()) {
-            plan.obstacle(
-                    "a switchover is scheduled or in progress; wait for it, or run \"matriarchctl flush %s switchover\""
-                            .formatted(session.cluster()));
-        }
-        health.problems(expected)
-                .forEach(problem -> plan.obstacle(problem + "; see \"matriarchctl explain\""));
-        for (Member member : picture.view().members().values()) {
-            if (member.scheduledRestart().isPresent()) {
-                plan.obstacle(member.name() + " has a scheduled restart; flush it first");
-            }
-            if (!health.status(member.name()).document().isPatroni()) {
-                refusedAccess(member, picture).ifPresent(plan::obstacle);
-            }
-        }
-    }
-
-    /** Tries the credentials on a protected route that changes nothing. Patroni has none. */
-    private Optional<String> refusedAccess(Member member, ClusterPicture picture) {
-        try {
-            RestResponse answer =
-                    session.api()
-                            .send(
-                                    member,
-                                    "POST",
-                                    "/config-check",
-                                    picture.view().config(),
-                                    MemberApi.SHORT);
-            return answer.status() == 401 || answer.status() == 403
-                    ? Optional.of(
-                            "%s refuses requests from this matriarchctl: %s; check ctl.authentication and restapi.allowlist"
-                                    .formatted(member.name(), answer.text()))
-                    : Optional.empty();
-        } catch (NoResponseException e) {
-            return Optional.of(member.name() + " does not respond: " + e.getMessage());
-        }
     }
 }

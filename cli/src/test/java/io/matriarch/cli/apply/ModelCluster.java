@@ -56,7 +56,7 @@ final class ModelCluster {
     Renewal renewal = Renewal.NONE;
     boolean overwriteDynamic;
 
-    private final ClusterDirectory directory;
+    final ClusterDirectory directory;
     private final Map<String, Object> defaults;
     private Optional<String> leader = Optional.empty();
 
@@ -265,7 +265,7 @@ final class ModelCluster {
                                 node.spec().witness() ? "" : SYSTEM_ID));
     }
 
-    /** What {@code set_facts} reports after these files were installed. */
+    /** What the agent reports after these files were installed. */
     static Map<String, String> installed(Map<String, String> files) {
         String checksums =
                 files.entrySet().stream()

@@ -1,5 +1,7 @@
 package io.matriarch.cli.apply;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cli.flow.PauseFlow;
@@ -187,11 +189,15 @@ class PlannerTest {
             ''  | 2 x | false | warning
             """)
     void anOutdatedDirectoryUndoesNothing(
-            String directory, String host, boolean allowed, String result) {
+            String directory, String host, boolean allowed, String result) throws IOException {
+        Files.delete(cluster.file(Revision.FILE));
+        if (!directory.isEmpty()) {
+            Files.writeString(cluster.file(Revision.FILE), directory);
+        }
+        cluster.hosts.get("h1").put("revision", host);
         for (String nodes : List.of(SAME, SAME + " d4")) {
             ApplyPlan plan = plan(nodes);
-            plan.checkRevision(
-                    Revision.parse(directory), Revision.parse(host).stream().toList(), allowed);
+            new AppliedSource(cluster.facts(nodes), cluster.directory).check(plan, allowed);
             String expected = nodes.equals(SAME) ? "none" : result;
             assertThat(plan.obstacles.toString().contains("another copy"))
                     .isEqualTo(expected.equals("refusal"));

@@ -41,7 +41,7 @@ record NodeFiles(Path directory) {
 
     void report(Report report) throws IOException {
         report.add(Fact.REVISION, read(Marker.REVISION));
-        report.add(Fact.SECRETS_REVISION, read(Marker.SECRETS_REVISION));
+        report.add(Fact.PASSWORDS_CHECKSUM, HostProtocol.checksum(read(Marker.PASSWORDS)));
         report.add(Fact.CLUSTER_FILE, read(Marker.CLUSTER_FILE));
         report.add(Fact.BOOTSTRAP, read(Marker.BOOTSTRAP));
         report.add(Fact.TAKEOVER, has(Marker.TAKEOVER));

@@ -13,6 +13,7 @@ import io.matriarch.postgres.os.ProcFs;
 import java.util.stream.Stream;
 /** Carries out the requests about a node's files and its daemon. */
 record NodeTasks(NodeFiles files, ApplyLock lock, Report report) {
+    private static final int OUTPUT_LINES = 20;
     private static final String LAST_EXIT =
             "^(?:[-0-9:,. ]*CRITICAL: |matriarch: |matriarch.service: (?=Main process exited, code=(?:killed|dumped)))(.*)";
 
@@ -32,7 +33,8 @@ record NodeTasks(NodeFiles files, ApplyLock lock, Report report) {
                 Unit.DAEMON.launch("restart");
                 files.delete(Marker.RESTART_DUE);
             }
-            case MemberRequest.Exits() -> reportExits();
+            case MemberRequest.RunCommand(String command) -> runCommand(command);
+case MemberRequest.Exits() -> reportExits();
             case MemberRequest.Retire(String listing, String pgpass) -> retire(listing, pgpass);
             case MemberRequest.Mark(var contents, boolean append) -> {
                 for (Map.Entry<String, String> file : contents.entrySet()) {
@@ -111,6 +113,16 @@ record NodeTasks(NodeFiles files, ApplyLock lock, Report report) {
         }
         Unit.DAEMON.control("enable");
         files.delete(Marker.RELOAD_DUE);
+    }
+
+    private void runCommand(String command) throws IOException {
+        Program.Result result =
+                Program.of("sh", "-ec", "exec 2>&1; umask 022; unset MALLOC_ARENA_MAX\n" + command)
+                        .reading("", Map.of("DEBIAN_FRONTEND", "noninteractive", "LC_ALL", "C.UTF-8"))
+                        .run();
+        List<String> lines = (result.output() + result.errors()).lines().toList();
+        report.add(Fact.OUTPUT, String.join("\n", lines.subList(Math.max(0, lines.size() - OUTPUT_LINES), lines.size())));
+        report.add(Fact.ERROR, result.ok() ? "" : "the command has exited with code " + result.code());
     }
 
     private void reportExits() throws IOException {

@@ -53,8 +53,8 @@ public enum Fact {
     FOREIGN_SERVER,
     /** Of the run that has last changed this host. */
     REVISION,
-    /** Of the secrets that this run had. */
-    SECRETS_REVISION,
+    /** Of the passwords that this run had. */
+    PASSWORDS_CHECKSUM,
     /** The {@code cluster.yml} of this run. */
     CLUSTER_FILE,
     /** The section {@code bootstrap} of {@code cluster.yml}, as far as it was applied. */
@@ -66,6 +66,7 @@ public enum Fact {
     /** How often systemd has restarted the daemon. */
     RESTARTS,
     ROWS,
+    OUTPUT,
     /** The values that {@code cluster.yml} refers to. */
     PASSWORDS,
     /** The node's certificate with its key. */

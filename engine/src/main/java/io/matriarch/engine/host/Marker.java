@@ -9,7 +9,6 @@ public enum Marker {
     PAUSED(".paused-by-apply"),
     TAKEOVER(".takeover"),
     REVISION(".revision"),
-    SECRETS_REVISION(".secrets-revision"),
     CLUSTER_FILE(".applied-cluster.yml"),
     BOOTSTRAP(".applied-bootstrap.yml"),
     PASSWORDS(".applied-passwords.yml");

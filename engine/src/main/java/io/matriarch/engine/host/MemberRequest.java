@@ -45,6 +45,9 @@ public sealed interface MemberRequest extends HostRequest {
     /** Starts or restarts the daemon. */
     record Start() implements MemberRequest, Change {}
 
+    /** Runs the operator's shell command, and reports the end of its output. */
+    record RunCommand(String command) implements MemberRequest, Change {}
+
     /** Asks how often systemd has restarted the daemon, and why the daemon has last exited. */
     record Exits() implements MemberRequest {}
 
