@@ -58,7 +58,7 @@ groups:
       - alert: Problem
         expr: |
           max by (scope, code, member) (matriarch_problem{severity="warning",
-            code!~"member_down|not_streaming|guardian_not_protecting|maintenance_mode|restart_pending|backup_.*"}) == 1
+            code!~"member_down|not_streaming|guardian_not_protecting|maintenance_mode|postgres_updated|restart_pending|backup_.*"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

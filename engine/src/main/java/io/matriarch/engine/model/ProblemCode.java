@@ -86,6 +86,7 @@ public enum ProblemCode {
     CERTIFICATE_UNUSABLE(30),
     CERTIFICATE_EXPIRING(0),
     MAINTENANCE_MODE(0),
+    POSTGRES_UPDATED(0),
     RESTART_PENDING(0);
 
     /** A member that has one of these cannot acquire the leader lease. */

@@ -32,6 +32,8 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         LOST_SLOT,
         MISSING_SLOT,
         SERVER_FILE,
+        REPLACED_PROGRAMS,
+        UNUSABLE_PROGRAMS,
         MEMBER_FILE,
         DYNAMIC_CONFIG,
         FAILING_DUTY,

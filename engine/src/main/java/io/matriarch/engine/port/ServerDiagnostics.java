@@ -107,6 +107,8 @@ public record ServerDiagnostics(
             AUTHENTICATION,
             /** No connection to the upstream can be made. */
             CONNECTION,
+            /** The upstream would send WAL. The error is the last one in PostgreSQL's log. */
+            WAL_RECEIVER,
             OTHER
         }
     }

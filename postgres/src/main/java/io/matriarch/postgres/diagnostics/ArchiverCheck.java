@@ -5,7 +5,6 @@ import io.matriarch.engine.port.ServerDiagnostics.ArchiveLag;
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
 import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.os.AsyncArchiver;
-import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.StallTimer;
 import io.matriarch.postgres.server.DcsCache;
@@ -84,9 +83,10 @@ final class ArchiverCheck {
             Supplier<Installation> installation,
             PostmasterTracker tracker,
             DcsCache dcs,
-            ParameterOverrides overrides) {
+            ParameterOverrides overrides,
+            MessageCatalogs catalogs) {
         this.installation = installation;
-        this.catalogs = new MessageCatalogs(installation);
+        this.catalogs = catalogs;
         this.tracker = tracker;
         this.dcs = dcs;
         this.overrides = overrides;
@@ -203,14 +203,7 @@ final class ArchiverCheck {
     }
 
     private Optional<String> loggedError() {
-        return ServerLog.ofCollector(installation.get().dataPath())
-                .or(
-                        () ->
-                                tracker.lastSeen()
-                                        .map(
-                                                server ->
-                                                        ServerLog.of(
-                                                                ProcFs.of(server.pid(), "fd/2"))))
+        return ServerLog.ofServer(installation.get().dataPath(), tracker)
                 .flatMap(it -> it.archiverError(catalogs.translations()));
     }
 

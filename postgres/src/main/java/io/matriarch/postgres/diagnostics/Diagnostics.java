@@ -26,6 +26,7 @@ import io.matriarch.postgres.rewind.DiscardedWal;
 import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.MessageCatalogs;
 import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.SqlErrors;
@@ -70,6 +71,8 @@ public final class Diagnostics {
     private final ArchiverCheck archiverCheck;
     private final RewindCheck rewindCheck;
     private final BackgroundCheck<Optional<Fault>> rewind;
+    private final InstalledPrograms installedPrograms;
+    private final BackgroundCheck<Optional<Fault>> programs;
     private final ReplicationCheck replicationCheck;
     private final BackgroundCheck<Optional<ReplicationFailure>> replication;
     private final BackgroundCheck<Optional<ArchiverFailure>> archiver;
@@ -110,11 +113,14 @@ public final class Diagnostics {
         this.memberLogins = new MemberLogins(installation, dcs);
         this.logins =
                 new BackgroundCheck<>("the logins to other members", Optional.empty(), threads);
-        this.archiverCheck = new ArchiverCheck(installation, tracker, dcs, overrides);
+        MessageCatalogs catalogs = new MessageCatalogs(installation);
+        this.archiverCheck = new ArchiverCheck(installation, tracker, dcs, overrides, catalogs);
         this.rewindCheck = new RewindCheck(installation, overrides);
         this.rewind =
                 new BackgroundCheck<>("the requirements of pg_rewind", Optional.empty(), threads);
-        this.replicationCheck = new ReplicationCheck(installation, tracker, files);
+        this.installedPrograms = new InstalledPrograms(installation, tracker);
+        this.programs = new BackgroundCheck<>("the installed programs", Optional.empty(), threads);
+        this.replicationCheck = new ReplicationCheck(installation, tracker, files, catalogs);
         this.replication = new BackgroundCheck<>("replication", Optional.empty(), threads);
         this.archiver = new BackgroundCheck<>("the archiver", Optional.empty(), threads);
         this.shutdown = new BackgroundCheck<>("the shutdown", Optional.empty(), threads);
@@ -207,6 +213,7 @@ public final class Diagnostics {
                 waits.start(() -> dependencyWaits.run(tracker.lastSeen(), System.nanoTime())),
                 shutdown.start(stopper::blocker),
                 rewind.start(() -> rewindCheck.run(activity.isPresent())),
+                programs.start(installedPrograms::fault),
                 discarded.start(() -> discardedWal.refresh(replayed)),
                 disks.start(() -> DiskSpace.of(installation.get().dataPath(), directories)));
     }
@@ -237,7 +244,8 @@ public final class Diagnostics {
                         disks.result(),
                         discarded.result(),
                         login.flatMap(FaultCheck::ofLogin).map(List::of).orElseGet(this::faults))
-                .plus(waits.result());
+                .plus(waits.result())
+                .plus(programs.result().stream().toList());
     }
 
     /** Omits rejected logins if another problem has their cause. */

@@ -10,7 +10,10 @@ import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MessageCatalogs;
 import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLog;
+import io.matriarch.postgres.sql.SqlErrors;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,6 +23,7 @@ final class ReplicationCheck {
     private final Supplier<Installation> installation;
     private final PostmasterTracker tracker;
     private final ConfigFiles files;
+    private final MessageCatalogs catalogs;
     private Optional<Link> link = Optional.empty();
     private ProbeSchedule schedule = new ProbeSchedule();
     private StandbyWal wal;
@@ -30,10 +34,14 @@ final class ReplicationCheck {
     private record Link(ServerProcess postmaster, String connUrl) {}
 
     ReplicationCheck(
-            Supplier<Installation> installation, PostmasterTracker tracker, ConfigFiles files) {
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ConfigFiles files,
+            MessageCatalogs catalogs) {
         this.installation = installation;
         this.tracker = tracker;
         this.files = files;
+        this.catalogs = catalogs;
         this.wal = new StandbyWal(installation);
     }
 
@@ -98,7 +106,16 @@ final class ReplicationCheck {
         if (removed && usesArchive(state) && (advancing || wal.hasBacklog(position))) {
             return Optional.empty();
         }
-        return found;
+        // A standby that has WAL to replay starts no WAL receiver, so an error would be old.
+        return found.isPresent() || wal.hasBacklog(position) ? found : loggedError();
+    }
+
+    private Optional<ReplicationFailure> loggedError() {
+        return ServerLog.ofServer(installation.get().dataPath(), tracker)
+                .filter(log -> !log.lines().isEmpty())
+                .flatMap(log -> log.receiverError(catalogs.translations()))
+                .map(error -> "the last error of the WAL receiver is " + SqlErrors.oneLine(error))
+                .map(error -> new ReplicationFailure(Cause.WAL_RECEIVER, error));
     }
 
     private boolean usesArchive(LocalState state) {

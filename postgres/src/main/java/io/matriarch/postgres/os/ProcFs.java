@@ -171,6 +171,11 @@ public final class ProcFs {
         return link(pid, "exe").map(path -> path.getFileName().toString().replace(DELETED, ""));
     }
 
+    /** Whether the file of its executable was replaced or removed since the process started. */
+    public static boolean isExecutableDeleted(long pid) {
+        return link(pid, "exe").filter(path -> path.toString().endsWith(DELETED)).isPresent();
+    }
+
     /** Where it works, also if that directory was removed meanwhile. */
     public static Optional<Path> directory(long pid) {
         return link(pid, "cwd")

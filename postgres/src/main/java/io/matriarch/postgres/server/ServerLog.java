@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.os.NativeText;
+import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.server.Translations.Message;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -32,6 +33,16 @@ public record ServerLog(List<String> lines) {
 
     private static final Pattern ARCHIVER_FAILED =
             Pattern.compile("^archive command (failed|was terminated) ");
+
+    /**
+     * The log need not show the type of a process, so the WAL receiver is known by its messages.
+     */
+    private static final Pattern RECEIVER_FAILED =
+            Pattern.compile(
+                    "libpqwalreceiver|the primary server|WAL stream|terminating walreceiver due to timeout");
+
+    private static final Pattern RECEIVER_STREAMS =
+            Pattern.compile("^(started streaming WAL|restarted WAL streaming) ");
 
     private static final Pattern OF_DAEMON = Pattern.compile("\\S+ \\S+ [A-Z]+: .*|\\{.*");
 
@@ -68,7 +79,7 @@ public record ServerLog(List<String> lines) {
 
     /** Whether the translations of this format string of PostgreSQL are needed. */
     static boolean looksFor(String english) {
-        return Stream.of(HARMLESS, SUMMARY, ARCHIVER_FAILED)
+        return Stream.of(HARMLESS, SUMMARY, ARCHIVER_FAILED, RECEIVER_FAILED, RECEIVER_STREAMS)
                 .anyMatch(it -> it.matcher(english).find());
     }
 
@@ -78,6 +89,35 @@ public record ServerLog(List<String> lines) {
                 .filter(line -> line.startsWith(COLLECTED))
                 .findFirst()
                 .map(line -> of(dataDirectory.resolve(line.substring(COLLECTED.length()))));
+    }
+
+    /** The end of the running server's log. No lines if the log goes to the journal. */
+    public static Optional<ServerLog> ofServer(Path dataDirectory, PostmasterTracker tracker) {
+        return ofCollector(dataDirectory)
+                .or(() -> tracker.lastSeen().map(server -> of(ProcFs.of(server.pid(), "fd/2"))));
+    }
+
+    /**
+     * The last error of a WAL receiver, unless one has streamed or the server has started since.
+     */
+    public Optional<String> receiverError(Translations language) {
+        for (int i = lines.size() - 1; i >= 0; i--) {
+            if (message(language, i, "LOG")
+                    .filter(
+                            it ->
+                                    VERSION.matcher(it.text()).find()
+                                            || language.matches(it, RECEIVER_STREAMS))
+                    .isPresent()) {
+                break;
+            }
+            Optional<Message> error =
+                    message(language, i, "FATAL")
+                            .filter(it -> language.matches(it, RECEIVER_FAILED));
+            if (error.isPresent()) {
+                return error.map(Message::line);
+            }
+        }
+        return Optional.empty();
     }
 
     /** The error that ended the last start, with its detail and hint. */

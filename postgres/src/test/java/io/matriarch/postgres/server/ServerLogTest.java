@@ -49,6 +49,24 @@ class ServerLogTest {
             delimiter = '|',
             textBlock =
                     """
+            [7] FATAL:  could not load library "/lib/libpqwalreceiver.so": undefined symbol / LOG:  waiting for WAL | FATAL: could not load library "/lib/libpqwalreceiver.so": undefined symbol
+            ВАЖНО:  нет доступа к файлу "libpqwalreceiver" | FATAL: нет доступа к файлу "libpqwalreceiver"
+            FATAL:  could not connect to the primary server: bad sslmode / FATAL:  role "x" does not exist | FATAL: could not connect to the primary server: bad sslmode
+            FATAL:  streaming replication receiver "b" could not connect to the primary server: no | FATAL: streaming replication receiver "b" could not connect to the primary server: no
+            FATAL:  could not start WAL streaming: ERROR:  no slot | FATAL: could not start WAL streaming: ERROR:  no slot
+            FATAL:  could not receive data from WAL stream: EOF / LOG:  started streaming WAL from primary at 0/1 |
+            FATAL:  could not receive data from WAL stream: EOF / LOG:  starting PostgreSQL 15.1 |
+            ERROR:  invalid input "libpqwalreceiver secret" / STATEMENT:  select 'FATAL:  libpqwalreceiver' |
+            """)
+    void receiverError(String lines, String expected) {
+        assertThat(log(lines).receiverError(RUSSIAN)).isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
             LOG:  checkpoint / ERROR: [103]: no repository | 'ERROR: [103]: no repository; '
             2026-01-01 12:00:00,001 INFO: no action / cp: disk full | 'cp: disk full; '
             STATEMENT:  select / \tsecret | ''

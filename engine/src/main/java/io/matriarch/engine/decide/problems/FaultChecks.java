@@ -61,6 +61,16 @@ final class FaultChecks {
             case LOST_SLOT -> lostSlot(fault);
             case MISSING_SLOT -> missingSlot();
             case SERVER_FILE -> serverFile();
+            case REPLACED_PROGRAMS ->
+                    updated("so it needs a restart")
+                            .withRemedy(
+                                    "install the update on all nodes, and run a rolling restart; until then, a standby may be unable to reconnect, and then restarts by itself",
+                                    Commands.ctl(s, "restart", "--rolling"));
+            case UNUSABLE_PROGRAMS ->
+                    updated("and the installed ones cannot start it")
+                            .withRemedy(
+                                    "finish the installation on %s, or install the major version of its data again; do not restart PostgreSQL before that"
+                                            .formatted(name));
             case MEMBER_FILE -> memberFile();
             case DYNAMIC_CONFIG -> dynamicConfig();
             case DNS_WITH_LAST_ADDRESSES ->
@@ -257,6 +267,13 @@ final class FaultChecks {
                                 + GeneratedCluster.USE_APPLY
                                 + "; otherwise "
                                 + correctAndReload());
+    }
+
+    private Finding updated(String consequence) {
+        return Finding.of(
+                ProblemCode.POSTGRES_UPDATED,
+                "the programs of the running PostgreSQL on %s were replaced, %s"
+                        .formatted(name, consequence));
     }
 
     private Finding memberFile() {

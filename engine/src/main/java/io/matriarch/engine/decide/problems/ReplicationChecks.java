@@ -16,6 +16,7 @@ import io.matriarch.engine.model.GeneratedCluster;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Sizes;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure.Cause;
@@ -35,12 +36,14 @@ final class ReplicationChecks {
     private final Situation s;
     private final String name;
     private final boolean replayDelayed;
+    private final boolean programsReplaced;
     private final Optional<ReplicationFailure> failure;
 
     ReplicationChecks(ProblemFacts facts) {
         this.s = facts.situation();
         this.name = s.me().name();
         this.replayDelayed = facts.server().replayDelayed();
+        this.programsReplaced = facts.server().evidence(Fault.Kind.REPLACED_PROGRAMS).isPresent();
         this.failure = facts.server().replication();
     }
 
@@ -61,8 +64,12 @@ final class ReplicationChecks {
 
     /** A WAL receiver that keeps failing appears to stream for a moment in each attempt. */
     private boolean isStreaming() {
-        return failure.isEmpty()
-                && s.local().status().filter(PostgresStatus::streaming).isPresent();
+        return !probeFailed() && s.local().status().filter(PostgresStatus::streaming).isPresent();
+    }
+
+    /** An error in the log can be from an attempt before the upstream was back. */
+    private boolean probeFailed() {
+        return failure.filter(it -> it.cause() != Cause.WAL_RECEIVER).isPresent();
     }
 
     private Optional<Finding> duplicate() {
@@ -138,7 +145,7 @@ final class ReplicationChecks {
 
     private Optional<Finding> notStreaming() {
         Optional<Upstream> upstream = s.local().upstream().filter(it -> !it.connUrl().isEmpty());
-        if (isStreaming() || upstream.isEmpty() || !s.running() && failure.isEmpty()) {
+        if (isStreaming() || upstream.isEmpty() || !s.running() && !probeFailed()) {
             return Optional.empty();
         }
         String source =
@@ -154,17 +161,26 @@ final class ReplicationChecks {
                                     .withRemedy(
                                             "check that PostgreSQL runs on %s, and that %s can reach its postgresql.connect_address"
                                                     .formatted(source, name));
-                    case DIVERGED, OTHER ->
-                            notStreaming(source)
-                                    .withRemedy(
-                                            "repair the cause; PostgreSQL's log on %s has the errors of its WAL receiver"
-                                                    .formatted(name));
+                    case DIVERGED, WAL_RECEIVER, OTHER -> receiverFails(source);
                 };
         return Optional.of(finding.withEvidence(failure.map(ReplicationFailure::error).orElse("")));
     }
 
     private Finding notStreaming(String source) {
         return Finding.of(NOT_STREAMING, name + " is not streaming from " + source);
+    }
+
+    private Finding receiverFails(String source) {
+        if (programsReplaced && !probeFailed()) {
+            return notStreaming(source)
+                    .withRemedy(
+                            "PostgreSQL was updated while it was running, which can keep its WAL receiver from starting; restart it, unless it restarts by itself",
+                            Commands.ctl(s, "restart", name));
+        }
+        return notStreaming(source)
+                .withRemedy(
+                        "repair the cause; PostgreSQL's log on %s has the errors of its WAL receiver"
+                                .formatted(name));
     }
 
     private Finding walGone(String source) {

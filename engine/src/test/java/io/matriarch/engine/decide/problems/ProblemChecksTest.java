@@ -667,6 +667,18 @@ class ProblemChecksTest {
                         "flush WAL up to 0/1388",
                         "pg_stat_replication"),
                 new Row(
+                        onReplica().replication(Cause.WAL_RECEIVER, "FATAL: undefined symbol"),
+                        "warning not_streaming",
+                        "FATAL: undefined symbol",
+                        "repair the cause"),
+                new Row(
+                        onReplica()
+                                .where(Situations::disconnected)
+                                .fault(Fault.Kind.REPLACED_PROGRAMS),
+                        "warning not_streaming, warning postgres_updated",
+                        "",
+                        ": matriarchctl restart demo a"),
+                new Row(
                         onReplica().replication(Cause.CONNECTION, "timed out"),
                         "warning not_streaming",
                         "timed out",
@@ -767,6 +779,11 @@ class ProblemChecksTest {
                 fault(Fault.Kind.HANGING_RECOVERY_END, "critical command_hanging", "do not kill"),
                 fault(Fault.Kind.DNS_WITH_LAST_ADDRESSES, "warning dns_failing", "do not restart"),
                 fault(Fault.Kind.DNS_WITHOUT_ADDRESS, "warning dns_failing", "/etc/hosts"),
+                fault(
+                        Fault.Kind.REPLACED_PROGRAMS,
+                        "warning postgres_updated",
+                        ": matriarchctl restart demo --rolling"),
+                fault(Fault.Kind.UNUSABLE_PROGRAMS, "warning postgres_updated", "do not restart"),
                 fault(Fault.Kind.FAILING_DUTY, "warning duty_failing", "tries again"),
                 fault(Fault.Kind.DUPLICATE_DAEMON, "warning duplicate_member", "systemctl disable"),
                 fault(Fault.Kind.MISSING_VIRTUAL_IP, "critical virtual_ip_missing", "apply"),
