@@ -6,6 +6,7 @@ import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.Scheduler;
+import io.matriarch.postgres.diagnostics.UpdatedStandbyCheck;
 import io.matriarch.postgres.monitor.HealthProbes;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.monitor.ServerProbe;
@@ -40,7 +41,8 @@ record LocalObservation(
         HealthProbes probes,
         ServerConfiguration configuration,
         SlotCopies slotCopies,
-        RecoveryPointProbe recoveryPoint)
+        RecoveryPointProbe recoveryPoint,
+        UpdatedStandbyCheck updatedStandby)
         implements ObservationPort {
     private static final Logger log = LoggerFactory.getLogger(LocalObservation.class);
 
@@ -115,5 +117,10 @@ record LocalObservation(
         Set<String> reasons = new TreeSet<>(ObservationPort.super.restartReasons());
         recoveryPoint.restartReason().ifPresent(reasons::add);
         return reasons;
+    }
+
+    @Override
+    public boolean needsRestartToStream() {
+        return updatedStandby.needsRestart();
     }
 }

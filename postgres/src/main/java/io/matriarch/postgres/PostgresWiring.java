@@ -24,6 +24,7 @@ import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.diagnostics.Diagnostics;
 import io.matriarch.postgres.diagnostics.HostDefectMonitor;
+import io.matriarch.postgres.diagnostics.UpdatedStandbyCheck;
 import io.matriarch.postgres.diagnostics.VirtualIpService;
 import io.matriarch.postgres.lifecycle.Deadman;
 import io.matriarch.postgres.lifecycle.Fencing;
@@ -365,6 +366,13 @@ final class PostgresWiring {
                         callbacks);
         RecoveryPointProbe recoveryPoint =
                 new RecoveryPointProbe(installation, tracker, starter.consistency(), io);
+        UpdatedStandbyCheck updatedStandby =
+                new UpdatedStandbyCheck(
+                        installation,
+                        tracker,
+                        files,
+                        io,
+                        () -> wakeLoop.accept("the standby needs a restart"));
         RoutineDuties duties =
                 new RoutineDuties(
                         tracker,
@@ -378,6 +386,7 @@ final class PostgresWiring {
                         new DebianRegistration(installation, ForeignConfig.ETC),
                         reconnector,
                         new StandbyRepair(installation, blockers, recoveryPoint),
+                        updatedStandby,
                         slots);
         ArchiveRetention archiveSlot =
                 new ArchiveRetention(lifecycle, dcs, observations, slots, outbox);
@@ -534,7 +543,8 @@ final class PostgresWiring {
                                 probes,
                                 configuration,
                                 slotCopies,
-                                recoveryPoint),
+                                recoveryPoint,
+                                updatedStandby),
                         actionPort,
                         fencingPort,
                         new LocalStateFiles(

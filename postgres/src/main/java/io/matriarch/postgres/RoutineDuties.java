@@ -8,6 +8,7 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.conf.DebianRegistration;
 import io.matriarch.postgres.conf.ReservedSpace;
+import io.matriarch.postgres.diagnostics.UpdatedStandbyCheck;
 import io.matriarch.postgres.lifecycle.ArchiveCleanup;
 import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.monitor.Heartbeat;
@@ -39,6 +40,7 @@ record RoutineDuties(
         DebianRegistration debian,
         Reconnector reconnector,
         StandbyRepair repair,
+        UpdatedStandbyCheck updatedStandby,
         SlotMaintenance slots) {
 
     /** In the order in which they run. The members get their slots before the archive does. */
@@ -96,6 +98,10 @@ record RoutineDuties(
                         "check or repair a stalled standby",
                         cycle -> isRunning() && status().isPresent(),
                         this::repairStandby),
+                whileRunning(
+                        "the check of an updated standby",
+                        "check whether the standby needs a restart",
+                        cycle -> observations.last().ifPresent(updatedStandby::run)),
                 subscriptions,
                 new Duty(
                         "replication slot maintenance",

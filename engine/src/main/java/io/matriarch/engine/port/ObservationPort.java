@@ -54,6 +54,11 @@ public interface ObservationPort {
                 : Set.of("load copied logical replication slots: " + String.join(", ", slots));
     }
 
+    /** Whether a running standby cannot stream until it restarts into the installed programs. */
+    default boolean needsRestartToStream() {
+        return false;
+    }
+
     /** Is called when a new observation is due, for example because the postmaster has exited. */
     @FunctionalInterface
     interface EventListener {

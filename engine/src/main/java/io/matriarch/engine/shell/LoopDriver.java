@@ -18,6 +18,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
@@ -184,7 +185,8 @@ final class LoopDriver implements Loop {
         lease.beforeCycle();
         Situation s = situation().orElseThrow();
         postgres.files().expectWal(ElectionReports.confirmedWal(s));
-        send(new Event.Cycle(s, postgres.observation().restartReasons()));
+        ObservationPort server = postgres.observation();
+        send(new Event.Cycle(s, server.restartReasons(), server.needsRestartToStream()));
         adoptMemberId();
         if (urgent && inputs.locals.settled() && isUrgent()) {
             // The safety rules have acted on the lost lease.

@@ -158,6 +158,7 @@ final class FaultKinds {
                 onStandby("block-replay", node -> node.server().readers().blockReplay())
                         .endedBy(c -> c.server().readers().finish()),
                 onStandby("raise-limits", node -> node.server().stalls().raiseLimits()),
+                onStandby("replace-programs", node -> node.server().stalls().replacePrograms()),
                 onStandby("remove-wal", node -> node.server().stalls().removeWal()),
                 onStandby("forbid-rewind", node -> node.configure(Node.Mending.NONE)));
     }

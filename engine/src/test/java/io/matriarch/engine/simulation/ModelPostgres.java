@@ -47,6 +47,7 @@ final class ModelPostgres implements PostgresPort {
     private final DaemonLane lane;
     private final ModelHistoryRestorer historyRestorer;
     private final ModelSlotMaintenance slots;
+    private final ModelUpdateCheck update;
     private StalledStandby stalled = StalledStandby.INITIAL;
     private Optional<ActionRun> running = Optional.empty();
     private Optional<Proof> proof = Optional.empty();
@@ -79,6 +80,7 @@ final class ModelPostgres implements PostgresPort {
         this.lane = lane;
         this.historyRestorer = new ModelHistoryRestorer(node);
         this.slots = new ModelSlotMaintenance(world, node);
+        this.update = new ModelUpdateCheck(server, lane);
         this.stateSince = lane.nanos();
         this.lastRole = server.isOrWasPrimary() ? Role.PRIMARY : Role.REPLICA;
         this.memberId =
@@ -277,6 +279,11 @@ final class ModelPostgres implements PostgresPort {
     @Override
     public Set<String> slotsAwaitingRestart() {
         return slots.awaitingRestart();
+    }
+
+    @Override
+    public boolean needsRestartToStream() {
+        return update.needsRestart();
     }
 
     // ---- looking
@@ -606,6 +613,7 @@ final class ModelPostgres implements PostgresPort {
         historyRestorer.apply(settings, view);
         if (server.isUp() && !server.isStalled() && running.isEmpty()) {
             view.ifPresent(seen -> slots.run(lane.nanos(), role(), settings, seen));
+            update.run(() -> listener.changed("the standby needs a restart"));
             stalled =
                     server.stalls()
                             .repair(

@@ -1350,12 +1350,24 @@ final class Server {
         }
     }
 
+    /** What the daemon's probe of the upstream finds. */
+    boolean hasUsableUpstream() {
+        return !stalls.lacksWal()
+                && upstream.flatMap(u -> fleet.find(u.member(), u.connUrl()))
+                        .filter(this::isServedBy)
+                        .isPresent();
+    }
+
     private boolean canStreamFrom(Server source) {
-        return source != this
-                && !tempo.slotTaken
-                && !stalls.blocksStreaming()
+        return !stalls.blocksStreaming()
                 && (isConnected() || !readers.isBlocking())
                 && reportsReceived()
+                && isServedBy(source);
+    }
+
+    private boolean isServedBy(Server source) {
+        return source != this
+                && !tempo.slotTaken
                 && !source.machine.isFrozen()
                 && !source.hang.stopsProcesses()
                 && (!source.isSuspended()

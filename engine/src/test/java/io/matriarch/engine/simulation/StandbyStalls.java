@@ -16,6 +16,9 @@ final class StandbyStalls {
     private boolean limitsTooLow;
     private boolean walRemoved;
 
+    /** The WAL receiver that runs is not affected, but no new one can start. */
+    private boolean programsReplaced;
+
     StandbyStalls(World world, Server server) {
         this.world = world;
         this.server = server;
@@ -34,8 +37,16 @@ final class StandbyStalls {
         walRemoved = true;
     }
 
+    void replacePrograms() {
+        programsReplaced = true;
+    }
+
     boolean blocksStreaming() {
-        return walRemoved || !hungLogin.isEmpty();
+        return walRemoved || !hungLogin.isEmpty() || lacksReceiver();
+    }
+
+    boolean lacksReceiver() {
+        return programsReplaced && !server.isConnected();
     }
 
     boolean pausesReplay() {
@@ -47,13 +58,16 @@ final class StandbyStalls {
     }
 
     boolean isRepairable() {
-        return limitsTooLow || !hungLogin.isEmpty();
+        return limitsTooLow
+                || !hungLogin.isEmpty()
+                || lacksReceiver() && server.hasUsableUpstream();
     }
 
     /** The server has stopped, or was promoted. */
     void endOfRecovery() {
         hungLogin = Set.of();
         limitsTooLow = false;
+        programsReplaced = false;
     }
 
     /** The data was replaced, or the server was promoted. */

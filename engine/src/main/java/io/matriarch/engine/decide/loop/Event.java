@@ -37,7 +37,8 @@ public sealed interface Event {
             implements Event {}
 
     /** An observation has changed, a response has arrived, or the time for a cycle has come. */
-    record Cycle(Situation situation, Set<String> restartReasons) implements Observed {}
+    record Cycle(Situation situation, Set<String> restartReasons, boolean needsRestartToStream)
+            implements Observed {}
 
     /**
      * The lease is about to expire, or has been lost.

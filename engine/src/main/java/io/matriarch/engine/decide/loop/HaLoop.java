@@ -14,7 +14,6 @@ import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Version;
 import java.util.Optional;
-import java.util.Set;
 
 /** The core of the HA loop. It has no clock, thread or I/O, and only it changes the memory. */
 public final class HaLoop {
@@ -24,7 +23,7 @@ public final class HaLoop {
     /** The memory and an event go in; the next memory and the effects come out. */
     public static Step step(Memory memory, Event event) {
         return switch (event) {
-            case Event.Cycle e -> cycle(e.situation().withMemory(memory), e.restartReasons());
+            case Event.Cycle e -> cycle(e.situation().withMemory(memory), e);
             case Event.LeaseDeadline e ->
                     Safety.atDeadline(e.situation().withMemory(memory), e.observed());
             case Event.LeaseAcquired e ->
@@ -61,9 +60,13 @@ public final class HaLoop {
                 : Requests.finished(next, e.result());
     }
 
-    private static Step cycle(Situation s, Set<String> restartReasons) {
+    private static Step cycle(Situation s, Event.Cycle e) {
         return Step.of(Requests.admitScheduledRestart(s.withMemory(Requests.recordStartTime(s))))
-                .then(memory -> Requests.admitOwnRestart(s.withMemory(memory), restartReasons))
+                .then(
+                        memory ->
+                                Requests.admitRestartToStream(
+                                        s.withMemory(memory), e.needsRestartToStream()))
+                .then(memory -> Requests.admitOwnRestart(s.withMemory(memory), e.restartReasons()))
                 .then(memory -> PlannedStop.resumePoolers(s.withMemory(memory)))
                 .then(memory -> decide(s.withMemory(memory)))
                 .then(memory -> askStandbys(s.withMemory(memory)))

@@ -46,6 +46,27 @@ final class OwnRestart {
         return isQuiet(s) && (!isLastStandby(s) || waited >= LAST_STANDBY_LIMIT.toNanos());
     }
 
+    /**
+     * A standby that cannot stream acknowledges no commit, so it waits for no other standby. It
+     * does wait for the end of an election or a switchover, which may need its WAL.
+     */
+    static boolean mayRestartToStream(Situation s) {
+        HaState state = HaState.of(s);
+        return (state == HaState.STANDBY_LEADER
+                        || state == HaState.FOLLOWING && hasRunningLeader(s))
+                && !s.primary()
+                && !s.streaming()
+                && !Maintenance.leavesPostgresToOperator(s)
+                && !Handovers.isNear(s);
+    }
+
+    private static boolean hasRunningLeader(Situation s) {
+        return s.namesOtherLeader()
+                && s.leaderMember()
+                        .filter(it -> it.isRunning() && (it.isPrimary() || s.followsOtherSite()))
+                        .isPresent();
+    }
+
     /** The leader has another standby, or had one lately, but none could take this one's place. */
     private static boolean isLastStandby(Situation s) {
         ClusterView view = s.cluster();

@@ -55,7 +55,7 @@ final class RequestRules {
 
     static final List<Rule> RESTART = List.of(
         maybe(500, "A restart of a synchronous standby was requested: first ask the primary to stop waiting for it",
-            s -> s.ordered(Order.Restart.class), SynchronousRules::leave),
+            s -> s.ordered(Order.Restart.class) && !Requests.isRestartToStream(s), SynchronousRules::leave),
         rule(501, "A restart was requested: restart PostgreSQL",
             s -> s.ordered(Order.Restart.class) && mayRestart(s), RequestRules::restart),
         rule(503, "A requested restart would start a primary without the lease: refuse it",

@@ -25,6 +25,7 @@ final class Requests {
     // The IDs of clients are positive. No client waits for the response to these requests.
     private static final long SCHEDULED_RESTART = 0;
     private static final long OWN_RESTART = -1;
+    private static final long RESTART_TO_STREAM = -2;
 
     private static final String SHUTTING_DOWN = "the daemon is shutting down";
 
@@ -168,12 +169,8 @@ final class Requests {
     static Step admitOwnRestart(Situation situation, Set<String> reasons) {
         Situation s = OwnRestart.observe(situation, !reasons.isEmpty());
         RequestMemory requests = s.memory().requests();
-        if (requests.pending().filter(it -> it.id() == OWN_RESTART && !it.started()).isPresent()
-                && !OwnRestart.isSafe(s)) {
-            return Step.of(
-                    s.memory().withRequests(RequestMemory::withoutPending),
-                    new Effect.Log(
-                            "postponing the restart because it is not safe to restart this standby now"));
+        if (awaitsStart(s, OWN_RESTART) && !OwnRestart.isSafe(s)) {
+            return postpone(s);
         }
         if (reasons.isEmpty() || !requests.isFree() || !OwnRestart.isSafe(s)) {
             return Step.of(s.memory());
@@ -181,6 +178,39 @@ final class Requests {
         return Step.of(
                 accept(s.memory(), OWN_RESTART, new Order.Restart(Optional.empty())),
                 new Effect.Log("restarting PostgreSQL to " + String.join(", and to ", reasons)));
+    }
+
+    /** Like {@link #admitOwnRestart}, for a standby that cannot stream until it has restarted. */
+    static Step admitRestartToStream(Situation s, boolean needed) {
+        if (!needed || !OwnRestart.mayRestartToStream(s)) {
+            return isRestartToStream(s) ? postpone(s) : Step.of(s.memory());
+        }
+        if (!s.memory().requests().isFree()) {
+            return Step.of(s.memory());
+        }
+        return Step.of(
+                accept(s.memory(), RESTART_TO_STREAM, new Order.Restart(Optional.empty())),
+                new Effect.Log(
+                        "restarting PostgreSQL because this standby does not stream, and its programs were replaced while it was running"));
+    }
+
+    static boolean isRestartToStream(Situation s) {
+        return awaitsStart(s, RESTART_TO_STREAM);
+    }
+
+    private static boolean awaitsStart(Situation s, long id) {
+        return s.memory()
+                .requests()
+                .pending()
+                .filter(it -> it.id() == id && !it.started())
+                .isPresent();
+    }
+
+    private static Step postpone(Situation s) {
+        return Step.of(
+                s.memory().withRequests(RequestMemory::withoutPending),
+                new Effect.Log(
+                        "postponing the restart because it is not safe to restart this standby now"));
     }
 
     /** In failsafe mode, an acknowledgement binds this member before the leader receives it. */

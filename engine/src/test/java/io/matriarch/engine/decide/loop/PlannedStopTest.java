@@ -36,7 +36,7 @@ class PlannedStopTest {
     /** Runs a cycle in which only the pause is carried over from the last one. */
     private Decision cycle(Situations situation) {
         Situation s = situation.withPoolers().now();
-        return step(s.memory(), new Event.Cycle(s, Set.of())).decision().orElseThrow();
+        return step(s.memory(), new Event.Cycle(s, Set.of(), false)).decision().orElseThrow();
     }
 
     private void paused(Optional<String> failure) {

@@ -46,7 +46,7 @@ class RequestsTest {
     }
 
     private Decision cycle(Situations situation) {
-        return send(new Event.Cycle(situation.now(), Set.of())).decision().orElseThrow();
+        return send(new Event.Cycle(situation.now(), Set.of(), false)).decision().orElseThrow();
     }
 
     private static Situations standby() {

@@ -334,7 +334,7 @@ class CrashHandoverRulesTest {
     @ParameterizedTest(name = "rule {0}")
     @MethodSource("rules")
     void eachStepHasItsRule(int rule, Situation s) {
-        Step cycle = HaLoop.step(s.memory(), new Event.Cycle(s, Set.of()));
+        Step cycle = HaLoop.step(s.memory(), new Event.Cycle(s, Set.of(), false));
 
         assertThat(cycle.decision().map(Decision::rule)).contains(rule);
     }
@@ -403,7 +403,7 @@ class CrashHandoverRulesTest {
 
     private static Step cycleAfterOffer(Situation s, WalOffer offer) {
         Memory offered = HaLoop.step(s.memory(), new Event.WalOffered(7, offer)).memory();
-        return HaLoop.step(offered, new Event.Cycle(s, Set.of()));
+        return HaLoop.step(offered, new Event.Cycle(s, Set.of(), false));
     }
 
     private static Situation stopped(Situations leader, ActionResult result) {
