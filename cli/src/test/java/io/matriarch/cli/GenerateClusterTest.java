@@ -3,6 +3,7 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.cli.generate.Passwords;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.engine.config.PlugIns;
@@ -123,13 +124,16 @@ class GenerateClusterTest {
         try (Stream<Path> files = Files.walk(file(""))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-                if (Files.readString(file).matches("(?s).*(-BEGIN PRIVATE| password: |:app:).*")) {
+                if (Files.readString(file)
+                        .matches("(?s).*(-BEGIN PRIVATE|password: (?!secret)|:app:).*")) {
                     secrets.add(file);
                 }
             }
         }
         succeeds(generate(command.formatted(file(""))));
-        assertThat(secrets).contains(file("ca.key"), file("app.pgpass"), file("cluster.yml"));
+        assertThat(secrets)
+                .contains(file("secrets/ca.key"), file("app.pgpass"), file(Passwords.FILE))
+                .doesNotContain(file("cluster.yml"));
         for (Path file : secrets) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                     .as(file.toString())
@@ -188,7 +192,7 @@ class GenerateClusterTest {
                     """
             a                       | write NAME=HOST
             ../a=h1                 | Invalid member name
-            ca.key=h1               | ca.key
+            ca.crt=h1               | ca.crt
             a=h1:5432               | without a port
             a=0.0.0.0               | Invalid host
             a=127.0.0.256           | Invalid host
@@ -276,8 +280,8 @@ class GenerateClusterTest {
         succeeds(create(THREE + " --config-dir " + target));
         assertThatThrownBy(() -> install("a")).hasMessageContaining("another cluster or CA");
         Files.copy(
-                directory.resolve("first/ca.key"),
-                file("ca.key"),
+                directory.resolve("first/secrets/ca.key"),
+                file("secrets/ca.key"),
                 StandardCopyOption.REPLACE_EXISTING);
         fails(generate("certificates " + file("")), "does not match");
     }
@@ -297,12 +301,12 @@ class GenerateClusterTest {
         succeeds(create("a=h1"));
         Path other = Files.move(file(""), directory.resolve("other"));
         succeeds(create("a=h1"));
-        for (String name : List.of("ca.crt", "ca.key")) {
+        for (String name : List.of("secrets/ca.crt", "secrets/ca.key")) {
             Files.copy(other.resolve(name), file(name), StandardCopyOption.REPLACE_EXISTING);
         }
         String before = read("a/member.pem");
-        fails(generate("certificates " + file("")), "does not contain the CA");
-        fails(generate("member " + file("") + " b=h2"), "does not contain the CA");
+        fails(generate("certificates " + file("")), "is not from the CA");
+        fails(generate("member " + file("") + " b=h2"), "is not from the CA");
         assertThat(read("a/member.pem")).isEqualTo(before);
     }
 

@@ -530,7 +530,7 @@ class GenerateTest {
             delimiter = '|',
             value = {
                 "traefik | Cannot generate a configuration for \"traefik\"; choose one of haproxy, pgbouncer,"
-                        + " keepalived, nginx, pgpool, systemd, cluster, files, member, certificates",
+                        + " keepalived, nginx, pgpool, systemd, cluster, files, member, certificates, directory",
                 "haproxy --part callback | --part cannot be used with haproxy, which accepts --port, --fast-checks, --ca-file",
                 "nginx --ca-file /a | --ca-file applies to nginx only with --part callback",
                 "nginx --part accounts | nginx has no password file: it forwards connections without authenticating them",

@@ -88,7 +88,7 @@ class ApplyDatabasesTest extends ApplyFixture {
                 .contains("Nothing to do")
                 .doesNotContain("not verified");
         hosts.edit(text -> text.replaceFirst("(?m)^databases:\n([- ] .*\n)+", ""));
-        assertThat(hosts.admin(APPLY)).contains("Nothing to do");
+        assertThat(hosts.admin(APPLY)).contains("[1/1] record");
         awaitCommits();
     }
 

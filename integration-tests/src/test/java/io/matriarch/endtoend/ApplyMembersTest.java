@@ -34,8 +34,11 @@ class ApplyMembersTest extends ApplyFixture {
         hosts.on(
                 removed,
                 "test -e /var/lib/postgresql/demo/PG_VERSION; ! systemctl is-enabled matriarch");
-        String password = hosts.admin("sed -n 's/ *password: //p' demo/cluster.yml");
-        assertThat(hosts.on(removed, "ls /var/lib/postgresql; cat /etc/matriarch/*"))
+        String password = hosts.admin("sed -n 's/.*_password: //p' demo/secrets/passwords.yml");
+        assertThat(
+                        hosts.on(
+                                removed,
+                                "ls /var/lib/postgresql; find /etc/matriarch -type f -exec cat {} +"))
                 .doesNotContain("PRIVATE KEY", "pgpass")
                 .doesNotContain(password.lines().toArray(String[]::new));
         hosts.admin(CTL + "restart demo --rolling --dry-run");
@@ -69,15 +72,13 @@ class ApplyMembersTest extends ApplyFixture {
                 "cp -a /etc/ssh .; rm /etc/ssh/ssh_host_*; cp .ssh/id_ed25519 /etc/ssh/ssh_host_ed25519_key; systemctl restart ssh");
         assertThat(hosts.refused(APPLY))
                 .contains(
-                        "Connection refused",
-                        "matriarch is not installed",
-                        "install PostgreSQL",
-                        "cannot write to",
-                        "host key has changed");
+                        "Connection refused", "matriarch is not installed", "host key has changed");
+        hosts.on("node2", "mv matriarch /usr/bin");
+        assertThat(hosts.refused(APPLY)).contains("install PostgreSQL", "cannot write to");
         hosts.on("node1", "systemctl start ssh");
         hosts.on(
                 "node2",
-                "chown postgres: /var/lib/postgresql; mv matriarch /usr/bin; mv postgres /usr/lib/postgresql/15/bin");
+                "chown postgres: /var/lib/postgresql; mv postgres /usr/lib/postgresql/15/bin");
         hosts.on("node3", "cp -a ssh /etc; systemctl restart ssh");
         assertThat(hosts.admin(APPLY + "--dry-run")).contains("start node1, node2, node3");
         assertThat(hosts.on("node2", "ls -A /etc/matriarch")).isEqualTo("matriarch.yml");

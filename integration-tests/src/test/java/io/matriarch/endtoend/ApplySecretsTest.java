@@ -40,15 +40,15 @@ class ApplySecretsTest extends ApplyFixture {
     private void rotatesPasswords() throws Exception {
         for (String step :
                 Stream.concat(
-                                Stream.of("update the", "change the", "install the"),
+                                Stream.of("record this", "update the", "change the", "install the"),
                                 LAST_STEPS.stream())
                         .toList()) {
             String password = "#s3cret '' \" \\ : é $(touch /injected) `id` " + step;
-            hosts.edit(
+            hosts.editPasswords(
                     text ->
                             text.replaceAll(
-                                    " password: .*",
-                                    Matcher.quoteReplacement(" password: '" + password + "'")));
+                                    "_password: .*",
+                                    Matcher.quoteReplacement("_password: '" + password + "'")));
             chores.killIn(step, "");
             assertThat(chores.apply("")).doesNotContain("s3cret");
             for (String role : List.of("postgres", "replicator", "rewind_user")) {
@@ -74,7 +74,7 @@ class ApplySecretsTest extends ApplyFixture {
                         hosts.primary(),
                         "select application_name from pg_stat_replication where sync_state = 'async'");
         hosts.on(down, "systemctl stop matriarch ssh");
-        hosts.edit(text -> text.replace("#s3cret", "#s3cret again"));
+        hosts.editPasswords(text -> text.replace("#s3cret", "#s3cret again"));
         assertThat(hosts.refused(APPLY)).contains("--skip " + down);
         assertThat(hosts.admin(APPLY + "--skip " + down))
                 .contains("change the password", "Success");

@@ -3,10 +3,12 @@ package io.matriarch.endtoend;
 import static io.matriarch.endtoend.SshHosts.APPLY;
 import static io.matriarch.endtoend.SshHosts.CTL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.matriarch.election.OldRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -36,16 +38,24 @@ class ApplyUpgradeTest {
         try (SshHosts hosts = new SshHosts(directory, root)) {
             hosts.boot(3);
             hosts.admin(SshHosts.installation().get(2) + INSTALL + UPGRADE);
-            assertThat(hosts.admin(APPLY)).doesNotContain("install the files", "Change on");
+            assertThat(hosts.refused(APPLY)).contains("it has another release", "Moved the keys");
+            await().atMost(Duration.ofMinutes(3))
+                    .untilAsserted(
+                            () ->
+                                    assertThat(hosts.admin(CTL + "list || :"))
+                                            .contains("Sync Standby", "Replica")
+                                            .doesNotContain("creating", "starting", "stopped"));
             Chores chores = new Chores(hosts);
             List<String> before = state(hosts);
             upgradePackages(hosts);
 
             chores.killIn("restart the daemon", "");
-            assertThat(chores.apply("")).contains("restart the daemon of " + hosts.primary());
+            assertThat(chores.apply(""))
+                    .contains("restart the daemon of " + hosts.primary())
+                    .doesNotContain("install the files", "Change on");
 
             assertThat(state(hosts)).isEqualTo(before);
-            hosts.edit(text -> text.replace(" password: ", " password: new"));
+            hosts.editPasswords(text -> text.replaceAll("_password: .*", "_password: new"));
             assertThat(chores.apply("")).contains("change the password of postgres");
             chores.failOver();
         }

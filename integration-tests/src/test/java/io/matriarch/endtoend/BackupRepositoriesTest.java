@@ -272,7 +272,7 @@ class BackupRepositoriesTest {
         String output = apply("");
         String key = hosts.admin("cat demo/backup-encryption.key").strip();
         assertThat(output)
-                .contains(PASSED, "demo/backup-encryption.key")
+                .contains(PASSED, "demo/secrets/backup-encryption.key")
                 .doesNotContain("right-secret", key);
         hosts.sql(hosts.primary(), "create table orders as select generate_series(1, 1000) id");
 

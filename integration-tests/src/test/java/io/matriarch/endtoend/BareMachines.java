@@ -206,6 +206,15 @@ final class BareMachines implements AutoCloseable {
         add(name);
     }
 
+    /** Boots a machine of {@link #addWithAddress} from its disk, if it has shut down. */
+    boolean bootIfOff(String name, String address) throws Exception {
+        boolean off = ProcessHandle.of(machines.get(name)).isEmpty();
+        if (off) {
+            addWithAddress(name, address);
+        }
+        return off;
+    }
+
     /** Whether a real systemd runs on all of them. */
     boolean areBooted() {
         return booted;

@@ -8,15 +8,13 @@ import java.util.List;
 
 /** Runs {@code apply} while a client on the admin host writes, and checks what the client saw. */
 final class Chores {
-    /**
-     * Each write has a new connection that verifies the server, and tries the last primary first.
-     */
+    /** Each write has a new connection, and tries the last primary first. */
     private static final String WRITER =
             """
             cp demo/ca.crt client-ca.crt
             cat >writer <<'END'
             export PGUSER=app PGPASSWORD=app PGDATABASE=postgres PGCONNECT_TIMEOUT=3
-            export PGSSLMODE=verify-full PGSSLROOTCERT=client-ca.crt PGTARGETSESSIONATTRS=read-write
+            export PGTARGETSESSIONATTRS=read-write
             last=192.168.1.11
             for ((id = 1; ; id++)); do
                 hosts=$(grep -o '192.168.1.[0-9]*' demo/cluster.yml | paste -sd,)
@@ -47,11 +45,18 @@ final class Chores {
     private final SshHosts hosts;
 
     Chores(SshHosts hosts) throws Exception {
+        this(hosts, "PGSSLMODE=verify-full PGSSLROOTCERT=client-ca.crt");
+    }
+
+    /**
+     * @param tls the client's variables for TLS
+     */
+    Chores(SshHosts hosts, String tls) throws Exception {
         this.hosts = hosts;
         hosts.sql(
                 hosts.primary(),
                 "create role app login password 'app'; create table load (id int); alter table load owner to app");
-        hosts.on(SshHosts.ADMIN, "touch written\n" + WRITER);
+        hosts.on(SshHosts.ADMIN, "touch written; export " + tls + "\n" + WRITER);
         assertThat(failures()).isEmpty();
     }
 
@@ -73,7 +78,8 @@ final class Chores {
     }
 
     void killIn(String step, String options) throws Exception {
-        String delay = step.matches("install.*|change.*|stop.*|restart.*") ? "0.3" : "0";
+        String delay =
+                step.matches("install.*|change.*|start the.*|stop.*|restart.*") ? "0.3" : "0";
         hosts.admin(KILL.formatted(SshHosts.APPLY + options, step, delay));
         assertThat(failures()).isEmpty();
     }

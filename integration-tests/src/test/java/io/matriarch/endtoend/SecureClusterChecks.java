@@ -18,7 +18,7 @@ record SecureClusterChecks(BareMachines machines, String network) {
     private static final String CERTIFICATE =
             " sslcert=demo/matriarchctl.pem sslkey=demo/matriarchctl.pem";
     static final String PASSWORD =
-            "export PGPASSWORD=$(sed -n '/superuser:/,$s/ *password: //p' demo/cluster.yml | head -n 1); ";
+            "export PGPASSWORD=$(sed -n 's/^superuser_password: //p' demo/secrets/passwords.yml); ";
 
     /** The commands that renew and install the certificates. */
     interface Renewal {

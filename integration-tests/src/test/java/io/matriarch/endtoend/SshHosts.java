@@ -137,14 +137,23 @@ final class SshHosts implements AutoCloseable {
     }
 
     void edit(UnaryOperator<String> change) throws Exception {
-        String before = on(ADMIN, "cat demo/cluster.yml") + "\n";
+        edit("demo/cluster.yml", change);
+    }
+
+    void editPasswords(UnaryOperator<String> change) throws Exception {
+        edit("demo/secrets/passwords.yml", change);
+    }
+
+    private void edit(String file, UnaryOperator<String> change) throws Exception {
+        String before = on(ADMIN, "cat " + file) + "\n";
         String after = change.apply(before);
         assertThat(after).isNotEqualTo(before);
         on(
                 ADMIN,
                 "echo "
                         + Base64.getEncoder().encodeToString(after.getBytes(StandardCharsets.UTF_8))
-                        + " | base64 -d >demo/cluster.yml");
+                        + " | base64 -d >"
+                        + file);
     }
 
     String sql(String name, String query) throws Exception {

@@ -3,13 +3,14 @@ package io.matriarch.features;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.matriarch.cli.apply.Apply;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.endtoend.Course;
+import io.matriarch.engine.host.HostProtocol;
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,16 +30,14 @@ class GeneratedClusterTest {
             mkdir stubs
             mkfifo start
             echo 0 >pid
-            printf '#!/bin/sh\\nexec sh\\n' >stubs/ssh
+            printf '#!/bin/sh\\nexec env -u MATRIARCH_JAVA_OPTS sh\\n' >stubs/ssh
             cat >stubs/systemctl <<END
             #!/bin/sh
             cd $PWD
             case \\$* in
-                *MainPID*) cat pid ;;
-                *UnitFileState*) echo enabled ;;
-                *Exec*) echo "matriarch $PWD/etc/matriarch.yml" ;;
+                show*) printf '%s\\n' MainPID=\\$(cat pid) UnitFileState=enabled ExecReload=kill "ExecStart=matriarch $PWD/etc/matriarch.yml" ;;
                 restart*) echo >start ;;
-                reload*) kill -HUP \\$(cat pid) ;;
+                *\\ reload\\ *) kill -HUP \\$(cat pid) ;;
             esac
             END
             chmod +x stubs/*
@@ -69,7 +68,8 @@ class GeneratedClusterTest {
             start("read -r _ <start; echo $$ >pid; exec matriarch etc/matriarch.yml", "daemon.log");
             assertThat(run("chmod -R go+rX demo; matriarchctl apply demo --force"))
                     .contains("JDBC, login verified");
-            assertThat(run("stat -c %a demo/ca.key demo/app.pgpass").lines()).containsOnly("600");
+            assertThat(run("stat -c %a demo/secrets/ca.key demo/secrets/app.pgpass").lines())
+                    .containsOnly("600");
             awaitCertificate(ports);
             String postmaster = run("head -n 1 data/postmaster.pid");
             assertThat(run("MATRIARCH_JAVA_OPTS=-Xlog:class+load matriarchctl apply demo").lines())
@@ -78,7 +78,7 @@ class GeneratedClusterTest {
                     .noneMatch(line -> line.contains("] org.bouncycastle."));
 
             run(
-                    "sed -i 's/ password: /&new/' demo/cluster.yml; matriarchctl apply demo --force --renew-certificates --new-password app");
+                    "sed -i 's/_password: .*/_password: new/' demo/secrets/passwords.yml; matriarchctl apply demo --force --renew-certificates --new-password app");
             assertThat(
                             run(
                                     "'%s/psql' -w \"$(cat demo/app.uri)\" -c 'create table t ()'"
@@ -90,6 +90,8 @@ class GeneratedClusterTest {
             takesBackRulesThatLockOutTheDaemon();
             refusesASecondRunUntilTheFirstIsKilled();
             aDryRunWithoutALeaderHasAnUnknownResult();
+            worksFromACheckoutAndFromARecoveredDirectory();
+            refusesToStopTheOnlyMember();
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
             assertThat(run("matriarchctl -c demo/matriarchctl.yml reload demo --force"))
                     .contains("Reload request received");
@@ -123,34 +125,48 @@ class GeneratedClusterTest {
                 .contains("- host all app all reject");
     }
 
-    /** The first run waits in the stub of ssh, after it has locked the host. */
+    /** The first run is stopped after it has locked the host. */
     private void refusesASecondRunUntilTheFirstIsKilled() throws Exception {
         String change =
                 "sed -i 's/^\\( *\\)unix_socket_directories:/\\1work_mem: %s\\n&/' %s/cluster.yml\n";
         run(
-                "cp -a demo copy\n"
+                "cp -a demo copy; mkfifo first\n"
                         + change.formatted("5MB", "demo")
-                        + change.formatted("6MB", "copy")
-                        + "mkdir slow; mkfifo waiting\n"
-                        + "printf '#!/bin/sh\\n[ ! -s %s ] || { echo >%s; exec sleep 30; }\\nexec sh\\n'"
-                        + " \"$PWD/etc/.apply-lock\" \"$PWD/waiting\" >slow/ssh\n"
-                        + "chmod +x slow/ssh; rm etc/.apply-lock");
-        Process first =
-                start("PATH=$PWD/slow:$PATH exec matriarchctl apply demo --force", "first.log");
-        run("timeout 100 cat waiting");
-        assertThat(run("matriarchctl apply copy --force || echo exit code $?"))
+                        + change.formatted("6MB", "copy"));
+        start("exec matriarchctl apply demo --force >first", "first.log");
+        String holder = "$(sed 's/.*(process \\([0-9]*\\).*/\\1/' etc/.apply-lock)";
+        run(
+                "exec 3<first; while read -r line <&3 && [[ $line != '[1/'* ]]; do :; done; kill -STOP "
+                        + holder);
+        assertThat(run("matriarchctl apply copy --force --allow-outdated || echo exit code $?"))
                 .contains(
                         "Another matriarchctl apply is changing", "/demo (process", "exit code 1");
 
-        List<ProcessHandle> stubs =
-                first.descendants()
-                        .filter(it -> it.info().command().orElse("").endsWith("sleep"))
-                        .toList();
-        run("kill -KILL $(sed 's/.*(process \\([0-9]*\\).*/\\1/' etc/.apply-lock)");
-        stubs.forEach(ProcessHandle::destroy);
+        run("kill -KILL " + holder);
         assertThat(run("matriarchctl apply demo --force")).contains("Success");
         assertThat(run("! matriarchctl apply copy --force"))
                 .contains("another copy of this directory has changed the cluster");
+    }
+
+    private void worksFromACheckoutAndFromARecoveredDirectory() throws Exception {
+        assertThat(
+                        run(
+                                """
+                export GIT_AUTHOR_NAME=test GIT_COMMITTER_NAME=test EMAIL=test@example.com
+                git -C demo init -q; git -C demo add .; git -C demo commit -qm first; git clone -q demo checkout
+                cp -r demo/secrets checkout; sed -i s/5MB/7MB/ checkout/cluster.yml; git -C checkout commit -qam second
+                matriarchctl apply checkout --force; test -z "$(git -C checkout status --porcelain)"
+                matriarchctl generate directory lost 127.0.0.1 --config-dir "$PWD/etc"; cmp lost/cluster.yml checkout/cluster.yml
+                cp demo/app.pgpass lost/secrets; matriarchctl apply lost --force; git -C demo pull -q ../checkout
+                """))
+                .contains("5MB -> 7MB", "--add-ca");
+    }
+
+    private void refusesToStopTheOnlyMember() throws Exception {
+        assertThat(run("! matriarchctl -c demo/matriarchctl.yml may-stop demo a"))
+                .contains("a is the leader");
+        assertThat(run("! matriarchctl patch demo --run true --force"))
+                .contains("Raft would lose its quorum without a");
     }
 
     /** The stub of systemctl says that the daemon is stopped. */
@@ -160,26 +176,35 @@ class GeneratedClusterTest {
                 .contains("unknown and unchecked", "exit code 4");
     }
 
-    /** Only a failed login may make host.sh try the next password. */
+    /** Only a failed login may make the agent try the next password. */
     private void runsFailingSqlOnce() throws Exception {
-        try (InputStream script = Apply.class.getResourceAsStream("host.sh")) {
-            Files.copy(script, lab.directory().resolve("host.sh"));
-        }
-        String sql =
-                """
-                good=$(sed -n '/^    superuser:/,$s/^ *password: //p' etc/matriarch.yml | head -n 1)
-                sql() { sh -c '. ./host.sh; main "$@"' sh "$PWD/etc" sql "$1" '%s' "$PWD/data" 127.0.0.1 postgres wrong "$good" "$good"; }
-                """
-                        .formatted(lab.binaries().postgres());
         for (String failure : List.of("1/0", "pg_terminate_backend(pg_backend_pid())")) {
-            assertThat(run(sql + "! sql 'SELECT lo_create(0); SELECT " + failure + "'"))
+            assertThat(sql("SELECT lo_create(0); SELECT " + failure).error().orElseThrow())
                     .doesNotContain("password authentication");
         }
-        assertThat(
-                        run(
-                                sql
-                                        + "sql 'SELECT count(*) FROM pg_largeobject_metadata' | sed -n 's/^fact rows //p' | base64 -d"))
-                .isEqualTo("2\n");
+        assertThat(sql("SELECT count(*) FROM pg_largeobject_metadata").facts())
+                .containsEntry("rows", "2");
+    }
+
+    private HostProtocol.Response sql(String statements) throws Exception {
+        Path directory = lab.directory();
+        HostRequest request =
+                new MemberRequest.Sql(
+                        statements,
+                        lab.binaries().postgres().toString(),
+                        directory.resolve("data").toString(),
+                        "127.0.0.1",
+                        "postgres",
+                        List.of("wrong", "new", "new"));
+        String line =
+                new HostProtocol.Call(1, "demo", directory.resolve("etc").toString(), request)
+                        .line();
+        return run("matriarch host-agent --protocol %s <<'END'\n%sEND"
+                        .formatted(HostProtocol.VERSION, line))
+                .lines()
+                .flatMap(it -> HostProtocol.Response.parse(it).stream())
+                .toList()
+                .getLast();
     }
 
     /** Waits until PostgreSQL, the REST API and Raft present the installed certificate. */

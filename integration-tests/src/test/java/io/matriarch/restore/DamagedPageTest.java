@@ -3,8 +3,9 @@ package io.matriarch.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.matriarch.engine.host.BackupRequest;
+import io.matriarch.engine.host.HostProtocol;
+import io.matriarch.engine.host.HostRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -52,19 +53,18 @@ class DamagedPageTest {
                         .formatted(lab.cluster.lab().member(node.name()).restPort()));
     }
 
-    /** The lab runs as the members' user already, and has its own configuration file. */
+    /** The lab runs as the members' user already. */
     private void expireAsApplyDoes(Node node) throws Exception {
-        Files.copy(
-                Path.of("../cli/src/main/resources/io/matriarch/cli/apply/backup.sh"),
-                lab.file("backup.sh"));
+        HostRequest request = new BackupRequest.Expire(lab.on(node, "cat $PGBACKREST_CONFIG"));
         lab.on(
                 node,
                 """
-                . ./backup.sh
-                as_postgres() { "$@"; }
-                use_without_installing() { tool_config=$PGBACKREST_CONFIG; }
-                stanza=demo
-                backup_expire ''
-                """);
+                mkdir stubs; printf '#!/bin/sh\\nshift 3; exec "$@"' >stubs/runuser; chmod +x stubs/runuser
+                PATH=$PWD/stubs:$PATH matriarch host-agent --protocol %s <<'END'
+                %sEND
+                """
+                        .formatted(
+                                HostProtocol.VERSION,
+                                new HostProtocol.Call(1, "demo", "/unused", request).line()));
     }
 }

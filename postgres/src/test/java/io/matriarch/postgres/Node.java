@@ -1,7 +1,5 @@
 package io.matriarch.postgres;
 
-import org.awaitility.Awaitility;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.server.LoopbackPorts;
@@ -62,6 +60,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** One real member in a scratch directory, driven as the engine would. */
 public final class Node implements AutoCloseable {

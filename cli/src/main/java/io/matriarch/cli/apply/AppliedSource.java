@@ -2,19 +2,20 @@ package io.matriarch.cli.apply;
 
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.ClusterDirectory;
-import java.util.Comparator;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.Revision;
+import io.matriarch.cli.generate.SecretFiles;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.host.HostProtocol;
+import io.matriarch.engine.host.Marker;
+import io.matriarch.engine.host.MemberRequest;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.matriarch.engine.host.Marker;
-import io.matriarch.engine.host.MemberRequest;
 import java.util.Optional;
-import io.matriarch.cli.generate.Revision;
-import io.matriarch.cli.generate.SecretFiles;
 import java.util.stream.Stream;
+
 /**
  * Compares the directory with what the hosts have recorded of the last run. A directory that has
  * missed that run would undo it.
@@ -26,27 +27,44 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
     /** The host of a member that has the record of the latest run. */
     static Optional<HostFacts> newest(List<Node> nodes) {
         return nodes.stream()
-                .filter(node -> node.host().has(Fact.CLUSTER_FILE) && node.host().belongsTo(node.files()))
+                .filter(
+                        node ->
+                                node.host().has(Fact.CLUSTER_FILE)
+                                        && node.host().belongsTo(node.files()))
                 .map(Node::host)
-                .max(Comparator.comparing(host -> Revision.parse(host.get(Fact.REVISION)).map(Revision::number).orElse(0L)));
+                .max(
+                        Comparator.comparing(
+                                host ->
+                                        Revision.parse(host.get(Fact.REVISION))
+                                                .map(Revision::number)
+                                                .orElse(0L)));
     }
 
     /** Adds the step that records this run, and refuses the changes of an outdated directory. */
     void check(ApplyPlan plan, boolean allowOutdated) {
         if (!plan.changesHosts()) {
-            if (plan.obstacles.isEmpty() && !plan.partial && !isRecorded() && (allowOutdated || missed().isEmpty())) {
+            if (plan.obstacles.isEmpty()
+                    && !plan.partial
+                    && !isRecorded()
+                    && (allowOutdated || missed().isEmpty())) {
                 plan.steps.addFirst(new RecordRun());
             }
             return;
         }
-        // Without any record, as in a new checkout of a cluster from an earlier release, it is a guess.
+        // Without any record, as in a new checkout of a cluster from an earlier release, it is a
+        // guess.
         boolean certain = directory.revision().isPresent() || newest(facts.nodes()).isPresent();
-        missed().ifPresent(text -> (certain && !allowOutdated ? plan.obstacles : plan.warnings).add(text));
+        missed().ifPresent(
+                        text ->
+                                (certain && !allowOutdated ? plan.obstacles : plan.warnings)
+                                        .add(text));
         plan.steps.addFirst(new RecordRun());
     }
 
     private boolean isRecorded() {
-        return facts.nodes().stream().filter(node -> !node.spec().witness()).allMatch(node -> isSource(node.host()) && hasPasswords(node.host()));
+        return facts.nodes().stream()
+                .filter(node -> !node.spec().witness())
+                .allMatch(node -> isSource(node.host()) && hasPasswords(node.host()));
     }
 
     private boolean isSource(HostFacts host) {
@@ -55,7 +73,9 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
 
     /** Comments and layout do not count. */
     private static boolean isSame(HostFacts host, String text) {
-        return ConfigFile.of(host.get(Fact.CLUSTER_FILE)).document().equals(ConfigFile.of(text).document());
+        return ConfigFile.of(host.get(Fact.CLUSTER_FILE))
+                .document()
+                .equals(ConfigFile.of(text).document());
     }
 
     private String checksum() {
@@ -68,13 +88,29 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
 
     private Optional<String> missed() {
         Optional<HostFacts> last = newest(facts.nodes());
-        if (last.filter(host -> !hasPasswords(host) && !seen().contains(host.get(Fact.PASSWORDS_CHECKSUM))).isPresent()) {
+        if (last.filter(
+                        host ->
+                                !hasPasswords(host)
+                                        && !seen().contains(host.get(Fact.PASSWORDS_CHECKSUM)))
+                .isPresent()) {
             return Optional.of(
                     "another copy of the subdirectory \"secrets\" has changed the passwords, and this run can undo that; get that copy, or see the plan with --allow-outdated --dry-run");
         }
         boolean known =
-                facts.revisions().allMatch(host -> directory.revision().filter(it -> it.includes(host)).isPresent())
-                        || last.filter(host -> isSource(host) || GitHistory.has(directory.path(), text -> isSame(host, text))).isPresent();
+                facts.revisions()
+                                .allMatch(
+                                        host ->
+                                                directory
+                                                        .revision()
+                                                        .filter(it -> it.includes(host))
+                                                        .isPresent())
+                        || last.filter(
+                                        host ->
+                                                isSource(host)
+                                                        || GitHistory.has(
+                                                                directory.path(),
+                                                                text -> isSame(host, text)))
+                                .isPresent();
         return Optional.of(
                         "another copy of this directory has changed the cluster, and this run can undo those changes; commit and pull its cluster.yml (a shallow clone lacks the history), use that copy, or see the plan with --allow-outdated --dry-run")
                 .filter(_ -> !known);
@@ -90,7 +126,9 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
         newest(facts.nodes())
                 .filter(this::isSource)
                 .flatMap(host -> Revision.parse(host.get(Fact.REVISION)))
-                .filter(revision -> directory.revision().filter(it -> it.includes(revision)).isEmpty())
+                .filter(
+                        revision ->
+                                directory.revision().filter(it -> it.includes(revision)).isEmpty())
                 .ifPresent(revision -> directory.record(Revision.FILE, revision.text()));
     }
 
@@ -112,7 +150,8 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
             Facts facts = runner.facts();
             ClusterDirectory directory = runner.directory();
             // The directory comes first, so that an interruption does not make it outdated.
-            Revision next = Revision.after(Stream.concat(directory.revision().stream(), facts.revisions()));
+            Revision next =
+                    Revision.after(Stream.concat(directory.revision().stream(), facts.revisions()));
             directory.record(Revision.FILE, next.text());
             new AppliedSource(facts, directory).rememberPasswords();
             Map<String, String> files = new LinkedHashMap<>();
@@ -122,7 +161,12 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
             files.put(Marker.REVISION.name(), next.text());
             AtOnce.each(
                     facts.nodes(),
-                    node -> runner.call(List.of(node), node.spec().witness() ? MemberRequest.Mark.of(Marker.REVISION, next.text()) : new MemberRequest.Mark(files, false)));
+                    node ->
+                            runner.call(
+                                    List.of(node),
+                                    node.spec().witness()
+                                            ? MemberRequest.Mark.of(Marker.REVISION, next.text())
+                                            : new MemberRequest.Mark(files, false)));
         }
     }
 }

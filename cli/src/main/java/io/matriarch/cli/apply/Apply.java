@@ -1,20 +1,16 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Marker;
-import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Renewal;
-import io.matriarch.cli.generate.Revision;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.codec.FileErrors;
-import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.plugin.RaftAdministration;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -24,8 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Makes the hosts and the running cluster match {@code cluster.yml}.
@@ -98,8 +92,7 @@ public record Apply(
     private Verdict connectAndRun(Renewal renewal) throws InterruptedException {
         try (SshConnections connections =
                 SshConnections.of(cluster, options.ssh(), surroundings.nap())) {
-            return planAndRun(
-                    new Ssh(connections, cluster, options.timeout()), renewal, true);
+            return planAndRun(new Ssh(connections, cluster, options.timeout()), renewal, true);
         }
     }
 
@@ -199,7 +192,7 @@ public record Apply(
         // The client loads its TLS files at the first request, after they were written.
         String config = directory.ctlConfig(cluster);
         try (ClusterClient client = new ClusterClient(config, cluster.usesRaft(), console)) {
-HostLocks locks = new HostLocks(ssh);
+            HostLocks locks = new HostLocks(ssh);
             List<HostFacts> hosts = facts.nodes().stream().map(Node::host).toList();
             if (plan.affectsCluster() && !locks.acquire(hosts, directory.path())) {
                 return Result.OUTDATED;
@@ -216,11 +209,11 @@ HostLocks locks = new HostLocks(ssh);
             }
             if (!plan.partial && !plan.awaitsRestore) {
                 Optional<DynamicMerge> merge = facts.mergeWith(runner.view());
-if (plan.changesHosts()) {
-merge.ifPresent(runner::saveHistory);
-} else {
-saveLocally(facts, merge);
-}
+                if (plan.changesHosts()) {
+                    merge.ifPresent(runner::saveHistory);
+                } else {
+                    saveLocally(facts, merge);
+                }
             }
         } catch (StepFailure | RaftAdministration.NotDone e) {
             console.line("Failed: " + e.getMessage());

@@ -1,10 +1,10 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.engine.config.dynamic.ConfigText;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.model.ClusterView;
 import java.util.Collections;
 import java.util.List;

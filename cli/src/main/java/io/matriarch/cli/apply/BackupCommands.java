@@ -1,16 +1,15 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.BackupRequest;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
-import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.maintenance.Poller;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.host.BackupRequest;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Sizes;
 import java.time.Duration;
@@ -41,7 +40,9 @@ public record BackupCommands(
                         SshConnections.of(cluster, sshOptions, surroundings.nap());
                 ClusterClient client =
                         new ClusterClient(
-                                directory.ctlConfig(cluster), cluster.usesRaft(), surroundings.console())) {
+                                directory.ctlConfig(cluster),
+                                cluster.usesRaft(),
+                                surroundings.console())) {
             String host =
                     BackupSteps.backupHost(cluster, section.repository(), awaitPrimary(client));
             Ssh ssh = new Ssh(connections, cluster, BackupSteps.BACKUP_TIMEOUT);
@@ -57,7 +58,12 @@ public record BackupCommands(
                                     .formatted(full ? "full" : "differential", host));
             RepositoryListing listing =
                     RepositoryListing.of(
-                            ssh.call(host, new BackupRequest.TakeBackup(List.of(before.backupOptions(full ? "full" : "diff")))));
+                            ssh.call(
+                                    host,
+                                    new BackupRequest.TakeBackup(
+                                            List.of(
+                                                    before.backupOptions(
+                                                            full ? "full" : "diff")))));
             surroundings.console().line(listing.describeNewest());
             return listing.newest().orElseThrow().damaged() ? Verdict.REFUSED : Verdict.DONE;
         } catch (StepFailure e) {

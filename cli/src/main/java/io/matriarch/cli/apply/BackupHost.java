@@ -1,12 +1,8 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.engine.host.Fact;
-import io.matriarch.cli.generate.ClusterSpec;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A host that has or needs backup files, and what the agent has found there.

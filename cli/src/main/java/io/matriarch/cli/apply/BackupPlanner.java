@@ -1,12 +1,12 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.apply.BackupSteps.Check;
 import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.model.RestoreTestResult;
 import java.nio.file.Path;
 import java.util.List;

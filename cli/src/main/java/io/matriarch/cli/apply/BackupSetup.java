@@ -1,10 +1,10 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Repository;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.model.ClusterView;
 import java.time.Instant;
 import java.util.Comparator;
@@ -182,9 +182,7 @@ final class BackupSetup {
                                                                 node(host)
                                                                         .orElseThrow()
                                                                         .host()
-                                                                        .get(
-                                                                                Fact
-                                                                                        .SYSTEM_ID))))
+                                                                        .get(Fact.SYSTEM_ID))))
                 .findFirst();
     }
 }

@@ -1,15 +1,14 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.BackupRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.Surroundings;
-import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Repository;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.restore.RestoreTestRunner;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.host.BackupRequest;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import java.io.ByteArrayOutputStream;
@@ -97,7 +96,9 @@ final class BackupSteps {
             StepRunner runner, Repository repository, BackupRequest request)
             throws InterruptedException {
         ClusterSpec cluster = runner.facts().files().cluster();
-        return runner.ssh().withTimeout(BACKUP_TIMEOUT).call(backupHost(cluster, repository, runner.view()), request);
+        return runner.ssh()
+                .withTimeout(BACKUP_TIMEOUT)
+                .call(backupHost(cluster, repository, runner.view()), request);
     }
 
     record Expire(BackupHost host, List<String> labels) implements Step {
@@ -109,7 +110,11 @@ final class BackupSteps {
 
         @Override
         public void run(StepRunner runner) {
-            runner.ssh().withTimeout(BACKUP_TIMEOUT).call(host.address(), new BackupRequest.Expire(host.wanted().orElseThrow().config()));
+            runner.ssh()
+                    .withTimeout(BACKUP_TIMEOUT)
+                    .call(
+                            host.address(),
+                            new BackupRequest.Expire(host.wanted().orElseThrow().config()));
         }
     }
 
@@ -145,7 +150,11 @@ final class BackupSteps {
         private static void install(StepRunner runner, BackupHost host) {
             Repository repository = host.wanted().orElseThrow().section().repository();
             String directory = host.isMember() ? "" : repository.directory().orElseThrow();
-runner.ssh().call(host.address(), new BackupRequest.InstallBackups(directory, repository.location(), host.files().wanted()));
+            runner.ssh()
+                    .call(
+                            host.address(),
+                            new BackupRequest.InstallBackups(
+                                    directory, repository.location(), host.files().wanted()));
         }
     }
 
@@ -171,12 +180,19 @@ runner.ssh().call(host.address(), new BackupRequest.InstallBackups(directory, re
 
         @Override
         public void run(StepRunner runner) {
-            AtOnce.each(members, host -> runner.ssh().call(host.address(), request(host.wanted().orElseThrow())));
+            AtOnce.each(
+                    members,
+                    host ->
+                            runner.ssh()
+                                    .call(host.address(), request(host.wanted().orElseThrow())));
         }
 
         private static BackupRequest request(BackupFiles wanted) {
             Map<String, String> files = wanted.all();
-            return new BackupRequest.CheckAccess(wanted.config(), files.get(wanted.path("tls-ca.crt")), files.get(wanted.path("tls.pem")));
+            return new BackupRequest.CheckAccess(
+                    wanted.config(),
+                    files.get(wanted.path("tls-ca.crt")),
+                    files.get(wanted.path("tls.pem")));
         }
     }
 
@@ -234,7 +250,11 @@ runner.ssh().call(host.address(), new BackupRequest.InstallBackups(directory, re
             runner.await(TakeBackup::reasonToWait);
             RepositoryListing listing = take(runner, new BackupRequest.RunBackupJob());
             if (outdated.isPresent() && outdated.equals(listing.newest())) {
-                listing = take(runner, new BackupRequest.TakeBackup(List.of(listing.backupOptions("diff"))));
+                listing =
+                        take(
+                                runner,
+                                new BackupRequest.TakeBackup(
+                                        List.of(listing.backupOptions("diff"))));
             }
             runner.report(listing.describeNewest());
         }

@@ -1,13 +1,12 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.BackupRequest;
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.ClusterNode;
-import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Repository;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.host.BackupRequest;
+import io.matriarch.engine.host.Fact;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +73,8 @@ record BackupSurvey(Ssh ssh, Facts facts) {
     }
 
     private BackupHost inspect(String address) {
-        Optional<BackupRequest.Wanted> wanted = host(address, Map.of()).wanted().map(it -> request(it, address));
+        Optional<BackupRequest.Wanted> wanted =
+                host(address, Map.of()).wanted().map(it -> request(it, address));
         try {
             return host(address, ssh.call(address, new BackupRequest.InspectBackups(wanted)));
         } catch (StepFailure e) {
@@ -86,11 +86,11 @@ record BackupSurvey(Ssh ssh, Facts facts) {
         Repository repository = wanted.section().repository();
         Optional<Node> member = member(address);
         return new BackupRequest.Wanted(
-            repository.host().map(any -> Integer.toString(repository.port())).orElse(""),
-            wanted.config(),
-            repository.directory().filter(any -> wanted.accessesStorage()).orElse(""),
-            member.map(node -> node.wanted().get("postgresql.bin_dir")).orElse(""),
-            member.map(node -> node.wanted().get("postgresql.data_dir")).orElse(""),
-            member.map(node -> node.wanted().get("postgresql.config_dir")).orElse(""));
+                repository.host().map(any -> Integer.toString(repository.port())).orElse(""),
+                wanted.config(),
+                repository.directory().filter(any -> wanted.accessesStorage()).orElse(""),
+                member.map(node -> node.wanted().get("postgresql.bin_dir")).orElse(""),
+                member.map(node -> node.wanted().get("postgresql.data_dir")).orElse(""),
+                member.map(node -> node.wanted().get("postgresql.config_dir")).orElse(""));
     }
 }

@@ -1,10 +1,10 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.generate.PasswordFile;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.Databases;
 import io.matriarch.cli.generate.Databases.Database;
+import io.matriarch.cli.generate.PasswordFile;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.spi.ErrorText;
@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.postgresql.Driver;
 
 /**
- * For each database whose connection string or password is new: logs in from this host, prints the strings, and saves that of libpq.
+ * For each database whose connection string or password is new: logs in from this host, prints the
+ * strings, and saves that of libpq.
  */
 record ClientLogins(
         Console console, ClusterFiles files, ClusterDirectory directory, VirtualIpProbe address) {
@@ -31,18 +32,16 @@ record ClientLogins(
                         .section(Databases.class)
                         .map(Databases::entries)
                         .orElse(List.of())) {
-            List<ConnectionString> candidates = ConnectionString.candidates(files.cluster(), database, directory.path());
-            boolean known =
-                    directory.recorded(candidates.getFirst().fileName()).equals(Optional.of(candidates.getFirst().libpq() + "\n"))
-                            && !files.changed().containsKey(PasswordFile.name(database.owner()));
-            if (!known) {
-                print(candidates);
-            }
+            print(ConnectionString.candidates(files.cluster(), database, directory.path()));
         }
     }
 
     private void print(List<ConnectionString> candidates) throws InterruptedException {
         ConnectionString string = candidates.get(0);
+        if (directory.recorded(string.fileName()).equals(Optional.of(string.libpq() + "\n"))
+                && !files.changed().containsKey(PasswordFile.name(string.database().owner()))) {
+            return;
+        }
         Optional<String> failure =
                 withJdbc(string)
                         .or(() -> candidates.size() > 1 ? address.failure() : Optional.empty());

@@ -175,18 +175,20 @@ final class ClusterClient implements AutoCloseable {
 
     /** Returns why the node has not accepted the request. */
     Optional<String> send(Identity node, String method, String path, Map<String, Object> body) {
-return send(node, method, path, body, Duration.ofMinutes(1));
-}
+        return send(node, method, path, body, Duration.ofMinutes(1));
+    }
 
-Optional<String> send(Identity node, String method, String path, Map<String, Object> body, Duration timeout) {
-try {
+    Optional<String> send(
+            Identity node, String method, String path, Map<String, Object> body, Duration timeout) {
+        try {
             RestResponse response =
                     session.api()
                             .send(
                                     member(node),
                                     method,
                                     path,
-                                    Optional.of(body).filter(it -> !it.isEmpty()), timeout);
+                                    Optional.of(body).filter(it -> !it.isEmpty()),
+                                    timeout);
             String reason =
                     response.as(DryRunDocument.class)
                             .map(DryRunDocument::what)

@@ -1,20 +1,21 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Marker;
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.Marker;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * What earlier runs have recorded about the dynamic configuration. The hosts have the base, and the directory has a copy for a rebuild.
+ * What earlier runs have recorded about the dynamic configuration. The hosts have the base, and the
+ * directory has a copy for a rebuild.
  *
  * @param base the base of {@link DynamicMerge}
  * @param creation the rest of the section {@code bootstrap}, as the database was created with it
@@ -40,7 +41,16 @@ record DynamicHistory(
                         .toList();
         boolean hasData = members.stream().anyMatch(it -> it.host().has(Fact.SYSTEM_ID));
         Optional<Map<String, Object>> recorded =
-AppliedSource.newest(nodes).filter(host -> host.has(Fact.BOOTSTRAP)).map(host -> YamlText.parseMapping(host.get(Fact.BOOTSTRAP), Marker.BOOTSTRAP.fileName() + " on " + host.address())).or(() -> parse(directory, BASE_FILE));
+                AppliedSource.newest(nodes)
+                        .filter(host -> host.has(Fact.BOOTSTRAP))
+                        .map(
+                                host ->
+                                        YamlText.parseMapping(
+                                                host.get(Fact.BOOTSTRAP),
+                                                Marker.BOOTSTRAP.fileName()
+                                                        + " on "
+                                                        + host.address()))
+                        .or(() -> parse(directory, BASE_FILE));
         Map<String, Object> bootstrap =
                 recorded.orElseGet(
                         () ->
@@ -102,7 +112,9 @@ AppliedSource.newest(nodes).filter(host -> host.has(Fact.BOOTSTRAP)).map(host ->
     }
 
     String baseText(DynamicValues next) {
-        return text("The section \"bootstrap\" of cluster.yml, as far as it was applied.", DynamicConfig.patch(creation, Map.of(DCS, next.document())));
+        return text(
+                "The section \"bootstrap\" of cluster.yml, as far as it was applied.",
+                DynamicConfig.patch(creation, Map.of(DCS, next.document())));
     }
 
     void writeBase(ClusterDirectory directory, DynamicValues next) {
@@ -112,11 +124,17 @@ AppliedSource.newest(nodes).filter(host -> host.has(Fact.BOOTSTRAP)).map(host ->
     /** Saves the cluster's configuration, and advances the base where the cluster has the edit. */
     void write(ClusterDirectory directory, DynamicMerge merge) {
         writeBase(directory, merge.nextBase());
-        write(directory, SAVED_FILE, text("The cluster's dynamic configuration at the last run. A rebuild uses it.", DynamicMerge.settingsOf(merge.live().document()).document()));
+        write(
+                directory,
+                SAVED_FILE,
+                text(
+                        "The cluster's dynamic configuration at the last run. A rebuild uses it.",
+                        DynamicMerge.settingsOf(merge.live().document()).document()));
     }
 
     private static String text(String comment, Map<String, Object> document) {
-        return "# Written by matriarchctl apply; do not edit it.\n# %s\n%s".formatted(comment, YamlText.block(document));
+        return "# Written by matriarchctl apply; do not edit it.\n# %s\n%s"
+                .formatted(comment, YamlText.block(document));
     }
 
     private static void write(ClusterDirectory directory, String name, String text) {

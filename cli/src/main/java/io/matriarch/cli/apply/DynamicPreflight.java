@@ -1,14 +1,14 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.HostRequest;
-import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.maintenance.MemberCheckApi;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.client.NoResponseException;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.dynamic.ConfigChange;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.engine.model.ClusterView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,8 +63,11 @@ record DynamicPreflight(Ssh ssh, Facts facts, DynamicMerge merge) {
 
     private List<String> errors(Node member, String file) {
         try {
-            HostRequest request = new MemberRequest.CheckParameters(member.wanted().get("postgresql.bin_dir"), file);
-return Fact.ERROR.in(ssh.call(member.spec().host(), request))
+            HostRequest request =
+                    new MemberRequest.CheckParameters(
+                            member.wanted().get("postgresql.bin_dir"), file);
+            return Fact.ERROR
+                    .in(ssh.call(member.spec().host(), request))
                     .lines()
                     .map(error -> member.name() + ": " + error)
                     .toList();

@@ -162,8 +162,7 @@ final class DynamicSteps {
         }
     }
 
-    static void replace(
-            StepRunner runner, Function<ClusterView, Map<String, Object>> change)
+    static void replace(StepRunner runner, Function<ClusterView, Map<String, Object>> change)
             throws InterruptedException {
         CtlSession session = runner.client().session;
         runner.await(

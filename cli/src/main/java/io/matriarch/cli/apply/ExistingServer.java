@@ -1,29 +1,30 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
-import java.util.Collection;
-import java.util.stream.Collectors;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.api.DocumentCodec;
-import java.time.Duration;
-import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.guc.PostgresParameters;
+import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.host.HostRequest;
-import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.host.MemberRequest;
+import io.matriarch.engine.host.TakeoverRequest;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import io.matriarch.engine.host.MemberRequest;
 import java.util.Objects;
 import java.util.Optional;
-import io.matriarch.engine.config.guc.PostgresParameters;
-import io.matriarch.cli.maintenance.StepFailure;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.matriarch.cli.client.Surroundings;
-import io.matriarch.engine.host.TakeoverRequest;
-import io.matriarch.engine.config.value.Words;
+
 /**
  * A running PostgreSQL server that is to become the first primary.
  *
@@ -33,7 +34,11 @@ import io.matriarch.engine.config.value.Words;
  * @param tablespaces their directories
  */
 public record ExistingServer(
-        ConfigFile draft, boolean standby, Map<String, Parameter> parameters, Map<String, String> secrets, List<String> tablespaces) {
+        ConfigFile draft,
+        boolean standby,
+        Map<String, Parameter> parameters,
+        Map<String, String> secrets,
+        List<String> tablespaces) {
     static final String SUPERUSER = "postgres";
 
     /** The draft ends with rules of its own, for replication and for the superuser. */
@@ -56,14 +61,22 @@ public record ExistingServer(
     public record Parameter(String setting, String type, String unit, boolean hidden) {}
 
     /** The JSON of the query. */
-    public record Catalog(boolean standby, Map<String, Parameter> parameters, Map<String, String> secrets, List<String> tablespaces) {}
+    public record Catalog(
+            boolean standby,
+            Map<String, Parameter> parameters,
+            Map<String, String> secrets,
+            List<String> tablespaces) {}
 
     /** Reads the server of this member over SSH. */
-    public static ExistingServer read(ClusterSpec cluster, ClusterNode member, Surroundings.Nap nap) {
+    public static ExistingServer read(
+            ClusterSpec cluster, ClusterNode member, Surroundings.Nap nap) {
         try (SshConnections connections = SshConnections.of(cluster, List.of(), nap)) {
             return read(new Ssh(connections, cluster, TIMEOUT), member, TakeoverSettings.ROLES);
         } catch (StepFailure e) {
-            throw new CtlError("Could not read the server of %s at %s".formatted(member.name(), e.getMessage()), e);
+            throw new CtlError(
+                    "Could not read the server of %s at %s"
+                            .formatted(member.name(), e.getMessage()),
+                    e);
         }
     }
 
@@ -71,12 +84,35 @@ public record ExistingServer(
      * @param roles whose passwords are needed
      */
     static ExistingServer read(Ssh ssh, ClusterNode member, Collection<String> roles) {
-        ConfigFile draft = ConfigFile.of(Fact.CONFIG.in(ssh.call(member.host(), new TakeoverRequest.DescribeServer(member.ports().postgres()))));
-        String query = CATALOG.formatted(roles.stream().map(LeaderSql::literal).collect(Collectors.joining(", ")));
+        ConfigFile draft =
+                ConfigFile.of(
+                        Fact.CONFIG.in(
+                                ssh.call(
+                                        member.host(),
+                                        new TakeoverRequest.DescribeServer(
+                                                member.ports().postgres()))));
+        String query =
+                CATALOG.formatted(
+                        roles.stream().map(LeaderSql::literal).collect(Collectors.joining(", ")));
         HostRequest request =
-                new MemberRequest.Sql(query, draft.get("postgresql.bin_dir"), draft.get("postgresql.data_dir"), member.host(), SUPERUSER, List.of());
-        Catalog catalog = DocumentCodec.read(Catalog.class, Json.object(Fact.ROWS.in(ssh.call(member.host(), request)))).orElseThrow();
-        return new ExistingServer(draft, catalog.standby(), catalog.parameters(), catalog.secrets(), catalog.tablespaces());
+                new MemberRequest.Sql(
+                        query,
+                        draft.get("postgresql.bin_dir"),
+                        draft.get("postgresql.data_dir"),
+                        member.host(),
+                        SUPERUSER,
+                        List.of());
+        Catalog catalog =
+                DocumentCodec.read(
+                                Catalog.class,
+                                Json.object(Fact.ROWS.in(ssh.call(member.host(), request))))
+                        .orElseThrow();
+        return new ExistingServer(
+                draft,
+                catalog.standby(),
+                catalog.parameters(),
+                catalog.secrets(),
+                catalog.tablespaces());
     }
 
     /** Empty text for an unknown parameter. */
@@ -96,7 +132,8 @@ public record ExistingServer(
         if (now == null || now.hidden() && written.isPresent()) {
             return Optional.of(written.orElse("(not set)")).filter(old -> !old.equals(value));
         }
-        return value.equals(now.setting()) || PostgresParameters.same(value, now.setting(), now.type(), now.unit())
+        return value.equals(now.setting())
+                        || PostgresParameters.same(value, now.setting(), now.type(), now.unit())
                 ? Optional.empty()
                 : Optional.of(PostgresParameters.display(now.setting(), now.type(), now.unit()));
     }

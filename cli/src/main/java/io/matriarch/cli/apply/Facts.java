@@ -1,7 +1,5 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.generate.Takeover;
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
@@ -9,6 +7,8 @@ import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.Revision;
 import io.matriarch.cli.generate.StrictMode;
+import io.matriarch.cli.generate.Takeover;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.rest.ClusterSettings;
 import java.util.List;
@@ -192,10 +192,18 @@ record Facts(
 
     /** The node whose existing server this run takes over, or an earlier run has begun to. */
     Optional<Node> takeover() {
-        Optional<String> named = files.cluster().section(Takeover.class).map(Takeover::member).filter(_ -> ownSystemId().isEmpty());
+        Optional<String> named =
+                files.cluster()
+                        .section(Takeover.class)
+                        .map(Takeover::member)
+                        .filter(_ -> ownSystemId().isEmpty());
         return nodes.stream()
                 .filter(node -> node.host().has(Fact.SYSTEM_ID))
-                .filter(node -> node.host().has(Fact.TAKEOVER) || named.equals(Optional.of(node.name())))
+                .filter(node -> !node.host().has(Fact.CONFIG) || node.host().belongsTo(files))
+                .filter(
+                        node ->
+                                node.host().has(Fact.TAKEOVER)
+                                        || named.equals(Optional.of(node.name())))
                 .findFirst();
     }
 

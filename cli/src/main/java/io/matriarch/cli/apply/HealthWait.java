@@ -1,11 +1,11 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.apply.MemberErrors.Exits;
 import io.matriarch.cli.apply.MemberErrors.MemberError;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Problem;
 import java.time.Duration;
@@ -33,7 +33,10 @@ final class HealthWait {
 
     /** Shows the errors that the members have now only if they keep coming back. */
     HealthWait afterRepair() throws InterruptedException {
-        runner.client().problems(runner.view()).stream().map(Problem::evidence).filter(it -> !it.isEmpty()).forEach(repaired::add);
+        runner.client().problems(runner.view()).stream()
+                .map(Problem::evidence)
+                .filter(it -> !it.isEmpty())
+                .forEach(repaired::add);
         return this;
     }
 
@@ -62,8 +65,8 @@ final class HealthWait {
                 throw new StepFailure("this error keeps coming back: " + error.text());
             }
             if (repaired.stream().noneMatch(error.text()::contains)) {
-show(error.text());
-}
+                show(error.text());
+            }
         }
     }
 

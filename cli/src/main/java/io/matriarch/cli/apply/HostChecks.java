@@ -1,9 +1,9 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.engine.host.Fact;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +38,7 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
             checkSettings(node, where);
         } else if (host.has(Fact.CONFIG) || node.runs()) {
             plan.refuse(
-                    "%s is configured for another cluster or CA, or its matriarch.yml is unreadable; check the address, or stop the daemon there and move that file away",
+                    "%s is configured for another cluster or CA, or its matriarch.yml is unreadable; if a colleague has replaced the CA, get the newest copy of \"secrets\"; otherwise check the address, or stop the daemon there and move that file away",
                     where);
         }
     }
@@ -51,7 +51,10 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
                     where, node.wanted().get("postgresql.data_dir"), node.name());
             return;
         }
-        if (facts.takeover().isPresent() && !node.stays() && node.host().has(Fact.SYSTEM_ID) && !facts.takeover().get().equals(node)) {
+        if (facts.takeover().isPresent()
+                && !node.stays()
+                && node.host().has(Fact.SYSTEM_ID)
+                && !facts.takeover().get().equals(node)) {
             plan.refuse(
                     "%s: %s has another database; if that is only the empty one of Debian's package, remove it with pg_dropcluster --stop",
                     where, node.wanted().get("postgresql.data_dir"));
@@ -62,10 +65,14 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
         // With its own address and socket directory, a member can share the port number.
         boolean defaultSocket =
                 node.wanted().settings().keySet().stream()
-.filter(path -> path.endsWith(".unix_socket_directories"))
-.allMatch(path -> node.wanted().get(path).matches(".*run/postgresql/?(,.*)?"));
+                        .filter(path -> path.endsWith(".unix_socket_directories"))
+                        .allMatch(
+                                path ->
+                                        node.wanted()
+                                                .get(path)
+                                                .matches(".*run/postgresql/?(,.*)?"));
         report(node.host().get(Fact.OBSTACLE), where, isNew);
-report(takenOver ? "" : node.host().bootConflicts(), where, isNew);
+        report(takenOver ? "" : node.host().bootConflicts(), where, isNew);
         report(node.host().get(Fact.PORT_CONFLICT), where, isNew && defaultSocket);
         report(node.host().get(Fact.WARNING), where, false);
         if (node.stays() && !takenOver && !node.host().has(Fact.ENABLED)) {

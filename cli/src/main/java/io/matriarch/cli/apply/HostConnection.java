@@ -1,26 +1,27 @@
 package io.matriarch.cli.apply;
 
-import java.util.concurrent.atomic.AtomicLong;
-import io.matriarch.engine.host.HostProtocol.Call;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
+import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.host.HostProtocol;
+import io.matriarch.engine.host.HostProtocol.Call;
+import io.matriarch.engine.host.HostProtocol.Response;
 import io.matriarch.engine.host.HostRequest;
 import java.io.IOException;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.matriarch.engine.host.HostProtocol.Response;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import io.matriarch.cli.maintenance.StepFailure;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.io.UncheckedIOException;
-import io.matriarch.cli.terminal.YamlText;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /** One {@code ssh} process, at whose other end the host agent runs as root. */
 final class HostConnection {
     private static final String NOT_INSTALLED = "the package matriarch is not installed";
@@ -41,7 +42,8 @@ final class HostConnection {
 
     /** The connection has failed before the login. */
     private static final Pattern NOT_CONNECTED =
-            Pattern.compile("ssh: connect to host|_exchange_identification|banner exchange|Connection (closed|reset) by \\S+ port");
+            Pattern.compile(
+                    "ssh: connect to host|_exchange_identification|banner exchange|Connection (closed|reset) by \\S+ port");
 
     private static final int KEPT_OUTPUT = 10_000;
 
@@ -71,15 +73,19 @@ final class HostConnection {
     private void read() {
         StringBuilder other = new StringBuilder();
         try {
-            for (String line : (Iterable<String>) ssh.inputReader(StandardCharsets.UTF_8).lines()::iterator) {
+            for (String line :
+                    (Iterable<String>) ssh.inputReader(StandardCharsets.UTF_8).lines()::iterator) {
                 Optional<Response> response = Response.parse(line);
                 response.ifPresent(it -> response(it.number()).complete(it));
                 if (response.isEmpty() && !line.isBlank()) {
-                    other.append(line).append('\n').delete(0, Math.max(0, other.length() - KEPT_OUTPUT));
+                    other.append(line)
+                            .append('\n')
+                            .delete(0, Math.max(0, other.length() - KEPT_OUTPUT));
                 }
             }
         } catch (UncheckedIOException | IllegalArgumentException e) {
-            other.append("could not read the agent's response: ").append(e.getClass().getSimpleName());
+            other.append("could not read the agent's response: ")
+                    .append(e.getClass().getSimpleName());
             ssh.destroy();
         }
         otherOutput.complete(other.toString());
@@ -120,10 +126,12 @@ final class HostConnection {
         await(0, timeout);
     }
 
-    Map<String, String> call(String cluster, Path configDir, HostRequest request, Duration timeout) {
+    Map<String, String> call(
+            String cluster, Path configDir, HostRequest request, Duration timeout) {
         long number = calls.incrementAndGet();
         // A large request blocks while the host reads nothing, which must not outlast the timeout.
-        Thread.ofVirtual().start(() -> send(new Call(number, cluster, configDir.toString(), request).line()));
+        Thread.ofVirtual()
+                .start(() -> send(new Call(number, cluster, configDir.toString(), request).line()));
         Response response = await(number, timeout);
         if (response.error().isPresent()) {
             throw new StepFailure(host + ": " + YamlText.oneLine(response.error().get()));
@@ -134,12 +142,14 @@ final class HostConnection {
     private Response await(long number, Duration timeout) {
         CompletableFuture<Response> response = response(number);
         try {
-            CompletableFuture.anyOf(response, otherOutput).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture.anyOf(response, otherOutput)
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StepFailure("interrupted while waiting for " + host, e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new StepFailure("%s: no result after %d s".formatted(host, timeout.toSeconds()), e);
+            throw new StepFailure(
+                    "%s: no result after %d s".formatted(host, timeout.toSeconds()), e);
         }
         responses.remove(number);
         if (!response.isDone()) {
@@ -152,7 +162,8 @@ final class HostConnection {
     static String reason(String output, String host) {
         Matcher release = OTHER_RELEASE.matcher(output);
         if (release.find()) {
-            return "it has another release (%s); install the same release on all hosts and here".formatted(release.group(1));
+            return "it has another release (%s); install the same release on all hosts and here"
+                    .formatted(release.group(1));
         }
         if (output.contains("Host key verification failed")) {
             String state = output.contains("HAS CHANGED") ? "has changed" : "is unknown";
@@ -163,7 +174,8 @@ final class HostConnection {
             return text + "; log in as root, or allow sudo without a password or a terminal";
         }
         return output.contains("Permission denied (")
-                ? text + "; check your SSH key, or name the user in cluster.yml, as \"ssh: {user: deploy}\""
+                ? text
+                        + "; check your SSH key, or name the user in cluster.yml, as \"ssh: {user: deploy}\""
                 : text;
     }
 

@@ -1,15 +1,14 @@
 package io.matriarch.cli.apply;
 
-import java.util.stream.Collectors;
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.engine.host.Fact;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What the agent has found on a host. */
 record HostFacts(String address, Map<String, String> values, ConfigFile config) {
@@ -34,7 +33,9 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
     String bootConflicts() {
         return get(Fact.BOOT_CONFLICT)
                 .lines()
-                .map("another unit starts PostgreSQL in the member's data directory at boot; run \"%s\""::formatted)
+                .map(
+                        "another unit starts PostgreSQL in the member's data directory at boot; run \"%s\""
+                                ::formatted)
                 .collect(Collectors.joining("\n"));
     }
 

@@ -2,10 +2,6 @@ package io.matriarch.cli.apply;
 
 import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.host.HostProtocol;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -23,11 +19,13 @@ record HostFiles(
 
     static HostFiles of(Map<String, String> wanted, Map<String, String> facts) {
         return new HostFiles(
-                wanted, checksums(Fact.CHECKSUMS.in(facts)), checksums(Fact.INSTALLED_CHECKSUMS.in(facts)));
+                wanted,
+                checksums(Fact.CHECKSUMS.in(facts)),
+                checksums(Fact.INSTALLED_CHECKSUMS.in(facts)));
     }
 
-    private static Map<String, String> checksums(String listing) { return listing
-                .lines()
+    private static Map<String, String> checksums(String listing) {
+        return listing.lines()
                 .map(line -> line.split(" {2}", 2))
                 .collect(Collectors.toMap(line -> line[1], line -> line[0]));
     }
@@ -47,7 +45,8 @@ record HostFiles(
                 .filter(
                         it ->
                                 !wanted.containsKey(it)
-                                        || !HostProtocol.checksum(wanted.get(it)).equals(present.get(it)))
+                                        || !HostProtocol.checksum(wanted.get(it))
+                                                .equals(present.get(it)))
                 .sorted()
                 .toList();
     }

@@ -1,22 +1,17 @@
 package io.matriarch.cli.apply;
 
-import java.util.ArrayList;
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps other runs from changing the cluster. Each host has a lock, so this needs no leader and no
@@ -48,7 +43,10 @@ final class HostLocks {
         for (HostFacts host :
                 hosts.stream().sorted(Comparator.comparing(HostFacts::address)).toList()) {
             holders.add(ssh.connections().to(host.address(), ssh.timeout()));
-HostFacts now = new HostFacts(host.address(), ssh.call(host.address(), new MemberRequest.Lock(holder)));
+            HostFacts now =
+                    new HostFacts(
+                            host.address(),
+                            ssh.call(host.address(), new MemberRequest.Lock(holder)));
             if (now.has(Fact.HOLDER)) {
                 throw new CtlError(
                         "Another matriarchctl apply is changing this cluster: %s. Nothing was changed; repeat this command when that run has ended"

@@ -1,10 +1,10 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.guc.ControlledParameters;
+import io.matriarch.engine.host.Fact;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.host.HostRequest;
 import io.matriarch.engine.host.MemberRequest;
-import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.engine.model.ClusterView;
 import java.util.Comparator;
 import java.util.List;
@@ -47,13 +47,16 @@ record LeaderSql(Ssh ssh, String host, ConfigFile installed, ConfigFile wanted) 
     /** Returns the rows, with a bar between the columns. Stops at the first error. */
     List<String> run(Stream<String> statements) {
         String superuser = "postgresql.authentication.superuser.";
-        HostRequest request = new MemberRequest.Sql(
+        HostRequest request =
+                new MemberRequest.Sql(
                         statements.collect(Collectors.joining(";\n", "", ";")),
                         wanted.get("postgresql.bin_dir"),
                         installed.get("postgresql.data_dir"),
                         host,
                         installed.get(superuser + "username"),
-                        List.of(installed.get(superuser + "password"), wanted.get(superuser + "password")));
+                        List.of(
+                                installed.get(superuser + "password"),
+                                wanted.get(superuser + "password")));
         return Fact.ROWS.in(ssh.call(host, request)).lines().toList();
     }
 

@@ -1,11 +1,10 @@
 package io.matriarch.cli.apply;
 
+import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.host.HostRequest;
 import io.matriarch.engine.host.MemberRequest;
-import io.matriarch.cli.client.AtOnce;
-import io.matriarch.cli.generate.ConfigFile;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,8 +55,10 @@ record LocaleCheck(Ssh ssh, Facts facts) {
     }
 
     private List<String> missing(Node node, List<String> locales) {
-        HostRequest request = new MemberRequest.CheckLocales(node.wanted().get("postgresql.bin_dir"), locales);
-        return Fact.MISSING.in(ssh.call(node.spec().host(), request))
+        HostRequest request =
+                new MemberRequest.CheckLocales(node.wanted().get("postgresql.bin_dir"), locales);
+        return Fact.MISSING
+                .in(ssh.call(node.spec().host(), request))
                 .lines()
                 .map(
                         locale ->

@@ -1,8 +1,8 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.StrictMode;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.RemovedMembers;

@@ -1,7 +1,7 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.RemovedMembers;

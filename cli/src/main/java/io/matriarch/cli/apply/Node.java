@@ -1,9 +1,6 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.ClusterCheck;
-import java.util.stream.Collectors;
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
@@ -11,6 +8,8 @@ import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -54,7 +53,8 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
 
     /** The parameters that it sets as the first primary, by their names in any case. */
     Map<String, String> firstParameters() {
-        return ClusterCheck.firstParameters(files.cluster(), wanted, Integer.parseInt(host.get(Fact.DATA_VERSION)));
+        return ClusterCheck.firstParameters(
+                files.cluster(), wanted, Integer.parseInt(host.get(Fact.DATA_VERSION)));
     }
 
     /** The paths of the changed settings, without the address lists. */
@@ -104,7 +104,11 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
 
     MemberRequest.Install installation() {
         return new MemberRequest.Install(
-                files.of(spec), host.has(Fact.MODIFIED), needsMoreThanAddressLists(), changesNeedDaemonRestart(), restartParameters().toList());
+                files.of(spec),
+                host.has(Fact.MODIFIED),
+                needsMoreThanAddressLists(),
+                changesNeedDaemonRestart(),
+                restartParameters().toList());
     }
 
     boolean changesPassword() {

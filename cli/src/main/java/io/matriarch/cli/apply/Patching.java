@@ -1,29 +1,30 @@
 package io.matriarch.cli.apply;
 
-import java.util.ArrayList;
 import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
-import java.util.stream.Collectors;
 import io.matriarch.cli.generate.ConfigFile;
-import java.util.function.Consumer;
-import io.matriarch.cli.client.CtlSession;
-import java.time.Duration;
-import io.matriarch.engine.host.Fact;
-import java.util.List;
-import java.util.Map;
-import io.matriarch.engine.host.MemberRequest;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import io.matriarch.engine.plugin.RaftAdministration;
 import io.matriarch.cli.maintenance.RollingPatch;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.maintenance.StopCheck;
-import io.matriarch.cli.client.Surroundings;
-import java.util.TreeMap;
 import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
+import io.matriarch.engine.plugin.RaftAdministration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
 /**
  * {@code matriarchctl patch}: runs the operator's command on the hosts of a generated cluster, and
  * restarts them in turn.
@@ -47,14 +48,25 @@ public final class Patching implements RollingPatch.Hosts, AutoCloseable {
      * @param ssh each as {@code NAME=VALUE}
      * @param timeout for a host to come back
      */
-    public record Options(Optional<String> command, boolean reboot, List<String> ssh, Duration timeout) {}
+    public record Options(
+            Optional<String> command, boolean reboot, List<String> ssh, Duration timeout) {}
 
-    public Patching(Surroundings surroundings, ClusterDirectory directory, ClusterSpec cluster, Options options) {
+    public Patching(
+            Surroundings surroundings,
+            ClusterDirectory directory,
+            ClusterSpec cluster,
+            Options options) {
         this.surroundings = surroundings;
         this.cluster = cluster;
         this.options = options;
-        this.ssh = new Ssh(SshConnections.of(cluster, options.ssh(), surroundings.nap()), cluster, options.timeout());
-        this.client = new ClusterClient(directory.ctlConfig(cluster), cluster.usesRaft(), surroundings.console());
+        this.ssh =
+                new Ssh(
+                        SshConnections.of(cluster, options.ssh(), surroundings.nap()),
+                        cluster,
+                        options.timeout());
+        this.client =
+                new ClusterClient(
+                        directory.ctlConfig(cluster), cluster.usesRaft(), surroundings.console());
     }
 
     public CtlSession session() {
@@ -68,7 +80,10 @@ public final class Patching implements RollingPatch.Hosts, AutoCloseable {
 
     @Override
     public Map<String, String> witnesses() {
-        return new TreeMap<>(cluster.nodes().stream().filter(ClusterNode::witness).collect(Collectors.toMap(ClusterNode::name, ClusterNode::host)));
+        return new TreeMap<>(
+                cluster.nodes().stream()
+                        .filter(ClusterNode::witness)
+                        .collect(Collectors.toMap(ClusterNode::name, ClusterNode::host)));
     }
 
     @Override
@@ -82,17 +97,25 @@ public final class Patching implements RollingPatch.Hosts, AutoCloseable {
     }
 
     private List<String> obstacles(ClusterNode node) {
-        ConfigFile wanted = ConfigFile.of(ClusterConfigs.text(new ClusterConfigs(cluster).ofNode(node, cluster.configDir())));
+        ConfigFile wanted =
+                ConfigFile.of(
+                        ClusterConfigs.text(
+                                new ClusterConfigs(cluster).ofNode(node, cluster.configDir())));
         Optional<MemberRequest.Postgres> postgres =
-                Optional.of(Survey.postgres(node, wanted, wanted.get("postgresql.data_dir"))).filter(_ -> !node.witness());
+                Optional.of(Survey.postgres(node, wanted, wanted.get("postgresql.data_dir")))
+                        .filter(_ -> !node.witness());
         HostFacts host;
         try {
-            host = new HostFacts(node.host(), ssh.call(node.host(), new MemberRequest.Inspect(postgres)));
+            host =
+                    new HostFacts(
+                            node.host(),
+                            ssh.call(node.host(), new MemberRequest.Inspect(postgres)));
         } catch (StepFailure e) {
             return List.of("could not inspect %s at %s".formatted(node.name(), e.getMessage()));
         }
         List<String> found = new ArrayList<>();
-        if (!host.identity().equals(Identity.of(wanted)) || !host.config().get("scope").equals(cluster.name())) {
+        if (!host.identity().equals(Identity.of(wanted))
+                || !host.config().get("scope").equals(cluster.name())) {
             found.add("its host does not have this node's files; run apply first");
         } else if (options.reboot() && !host.has(Fact.ENABLED)) {
             found.add("the unit matriarch does not start at boot; run apply first");
@@ -107,11 +130,17 @@ public final class Patching implements RollingPatch.Hosts, AutoCloseable {
     @Override
     public String title(String node) {
         String restart = options.reboot() ? "reboot " : "restart the daemon and any PostgreSQL of ";
-        return options.command().isPresent() ? "run the command on %1$s, and %2$s%1$s".formatted(node, restart) : restart + node;
+        return options.command().isPresent()
+                ? "run the command on %1$s, and %2$s%1$s".formatted(node, restart)
+                : restart + node;
     }
 
     private String host(String node) {
-        return cluster.nodes().stream().filter(it -> it.name().equals(node)).findFirst().orElseThrow().host();
+        return cluster.nodes().stream()
+                .filter(it -> it.name().equals(node))
+                .findFirst()
+                .orElseThrow()
+                .host();
     }
 
     @Override
@@ -119,10 +148,13 @@ public final class Patching implements RollingPatch.Hosts, AutoCloseable {
         if (options.command().isEmpty()) {
             return;
         }
-        Map<String, String> result = ssh.withTimeout(COMMAND_TIMEOUT).call(host(node), new MemberRequest.RunCommand(options.command().get()));
+        Map<String, String> result =
+                ssh.withTimeout(COMMAND_TIMEOUT)
+                        .call(host(node), new MemberRequest.RunCommand(options.command().get()));
         Fact.OUTPUT.in(result).lines().forEach(report);
         if (!Fact.ERROR.in(result).isEmpty()) {
-            throw new StepFailure("%s was not restarted, because %s".formatted(node, Fact.ERROR.in(result)));
+            throw new StepFailure(
+                    "%s was not restarted, because %s".formatted(node, Fact.ERROR.in(result)));
         }
     }
 
@@ -131,14 +163,30 @@ public final class Patching implements RollingPatch.Hosts, AutoCloseable {
     public void restart(String node) throws InterruptedException {
         String host = host(node);
         if (!options.reboot()) {
-            String output = ssh.connections().run(host, "systemctl restart matriarch && echo restarted", options.timeout());
+            String output =
+                    ssh.connections()
+                            .run(
+                                    host,
+                                    "systemctl restart matriarch && echo restarted",
+                                    options.timeout());
             if (output.lines().noneMatch("restarted"::equals)) {
-                throw new StepFailure("could not restart the daemon of %s: %s".formatted(node, HostConnection.reason(output, host)));
+                throw new StepFailure(
+                        "could not restart the daemon of %s: %s"
+                                .formatted(node, HostConnection.reason(output, host)));
             }
             return;
         }
         String output = askForBoot(host, "systemctl reboot");
-        String before = bootId(output).orElseThrow(() -> new StepFailure("could not reboot %s: %s".formatted(node, HostConnection.reason(output, host))));
+        String before =
+                bootId(output)
+                        .orElseThrow(
+                                () ->
+                                        new StepFailure(
+                                                "could not reboot %s: %s"
+                                                        .formatted(
+                                                                node,
+                                                                HostConnection.reason(
+                                                                        output, host))));
         long deadline = System.nanoTime() + options.timeout().toNanos();
         String last;
         do {
@@ -153,11 +201,17 @@ public final class Patching implements RollingPatch.Hosts, AutoCloseable {
                         .formatted(
                                 node,
                                 options.timeout().toSeconds(),
-                                bootId(last).isPresent() ? "it has not rebooted; " + YamlText.oneLine(output) : HostConnection.reason(last, host)));
+                                bootId(last).isPresent()
+                                        ? "it has not rebooted; " + YamlText.oneLine(output)
+                                        : HostConnection.reason(last, host)));
     }
 
     private String askForBoot(String host, String command) throws InterruptedException {
-        return ssh.connections().run(host, "echo; echo boot $(cat /proc/sys/kernel/random/boot_id)\n" + command, SHELL_TIMEOUT);
+        return ssh.connections()
+                .run(
+                        host,
+                        "echo; echo boot $(cat /proc/sys/kernel/random/boot_id)\n" + command,
+                        SHELL_TIMEOUT);
     }
 
     private static Optional<String> bootId(String output) {

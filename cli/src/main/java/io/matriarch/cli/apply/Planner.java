@@ -1,14 +1,14 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.cli.generate.Takeover;
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.generate.StrictMode;
+import io.matriarch.cli.generate.Takeover;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.rest.ClusterSettings;
@@ -138,7 +138,11 @@ final class Planner {
         facts.files()
                 .cluster()
                 .section(Takeover.class)
-                .ifPresent(it -> plan.refuse("cluster.yml has \"%s: %s\", but that member has no database; check its host and postgresql.data_dir, or remove that line to create an empty cluster", Takeover.KEY, it.member()));
+                .ifPresent(
+                        it ->
+                                plan.refuse(
+                                        "cluster.yml has \"%s: %s\", but that member has no database; check its host and postgresql.data_dir, or remove that line to create an empty cluster",
+                                        Takeover.KEY, it.member()));
         plan.warn(
                 "no member has data, so this %s",
                 facts.isStandbyCluster()

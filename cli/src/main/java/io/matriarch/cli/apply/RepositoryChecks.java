@@ -1,10 +1,10 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.BackupKey;
 import io.matriarch.cli.generate.BackupSection;
 import io.matriarch.cli.generate.Repository;
 import io.matriarch.engine.config.dynamic.ConfigText;
+import io.matriarch.engine.host.Fact;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

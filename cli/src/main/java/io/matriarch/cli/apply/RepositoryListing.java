@@ -1,8 +1,8 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.restore.PgBackRestInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,9 @@ record RepositoryListing(
     /** From the agent's response. */
     static RepositoryListing of(Map<String, String> facts) {
         return Fact.INFO.in(facts).isEmpty()
-                ? unreadable(PgBackRestInfo.cause(Fact.UNREACHABLE.in(facts) + Fact.UNREADABLE.in(facts)))
+                ? unreadable(
+                        PgBackRestInfo.cause(
+                                Fact.UNREACHABLE.in(facts) + Fact.UNREADABLE.in(facts)))
                 : parse(Fact.INFO.in(facts), Fact.DIRECTORIES.in(facts));
     }
 

@@ -1,10 +1,11 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.ClusterSpec;
-import java.time.Duration;
 import io.matriarch.engine.host.HostRequest;
-import java.util.Map;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+
 /**
  * Calls the agent on a host of a cluster.
  *

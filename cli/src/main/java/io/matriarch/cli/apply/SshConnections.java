@@ -1,30 +1,37 @@
 package io.matriarch.cli.apply;
 
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.ClusterSpec;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import io.matriarch.spi.ErrorText;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import io.matriarch.cli.generate.SshOptions;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import io.matriarch.cli.client.Surroundings;
+
 /**
- * Runs the system's {@code ssh}, with one connection for each host. A firewall or sshd can limit the
- * rate of new connections.
+ * Runs the system's {@code ssh}, with one connection for each host. A firewall or sshd can limit
+ * the rate of new connections.
  */
 final class SshConnections implements AutoCloseable {
     /** The operator's options come first, and so win. */
     private static final List<String> DEFAULTS =
-            List.of("BatchMode=yes", "ConnectTimeout=10", "ServerAliveInterval=10", "RemoteCommand=none", "ClearAllForwardings=yes");
+            List.of(
+                    "BatchMode=yes",
+                    "ConnectTimeout=10",
+                    "ServerAliveInterval=10",
+                    "RemoteCommand=none",
+                    "ClearAllForwardings=yes");
 
-    private static final String ROOT_SHELL = "sh -c '[ $(id -u) = 0 ] && exec sh || exec sudo -n sh'";
+    private static final String ROOT_SHELL =
+            "sh -c '[ $(id -u) = 0 ] && exec sh || exec sudo -n sh'";
 
     /** For a host that has not been reached yet, and so is probably down. */
     private static final Duration FIRST_RETRIES = Duration.ofSeconds(3);
@@ -41,7 +48,8 @@ final class SshConnections implements AutoCloseable {
 
     /** With these options, followed by those of the section {@code ssh}. */
     static SshConnections of(ClusterSpec cluster, List<String> options, Surroundings.Nap nap) {
-        Stream<String> ofFile = cluster.section(SshOptions.class).stream().flatMap(it -> it.arguments().stream());
+        Stream<String> ofFile =
+                cluster.section(SshOptions.class).stream().flatMap(it -> it.arguments().stream());
         return new SshConnections(Stream.concat(options.stream(), ofFile).toList(), nap);
     }
 
@@ -59,7 +67,9 @@ final class SshConnections implements AutoCloseable {
         synchronized (turns.computeIfAbsent(host, _ -> new Object())) {
             HostConnection known = connections.get(host);
             if (known == null || !known.isOpen()) {
-                connections.put(host, connect(host, timeout, known == null ? FIRST_RETRIES : LATER_RETRIES));
+                connections.put(
+                        host,
+                        connect(host, timeout, known == null ? FIRST_RETRIES : LATER_RETRIES));
             }
             return connections.get(host);
         }
@@ -74,7 +84,8 @@ final class SshConnections implements AutoCloseable {
                 return connection;
             } catch (StepFailure e) {
                 connection.close(Duration.ZERO);
-                if (!connection.hasFailedBeforeLogin() || System.nanoTime() + pause.toNanos() - giveUpAt > 0) {
+                if (!connection.hasFailedBeforeLogin()
+                        || System.nanoTime() + pause.toNanos() - giveUpAt > 0) {
                     throw e;
                 }
             }
@@ -87,7 +98,10 @@ final class SshConnections implements AutoCloseable {
         }
     }
 
-    /** Runs a short script as root on a connection of its own, and returns what it and ssh have printed by the timeout. */
+    /**
+     * Runs a short script as root on a connection of its own, and returns what it and ssh have
+     * printed by the timeout.
+     */
     String run(String host, String script, Duration timeout) throws InterruptedException {
         Process ssh = shell(host);
         try (OutputStream input = ssh.getOutputStream()) {
@@ -100,13 +114,18 @@ final class SshConnections implements AutoCloseable {
         }
         try {
             // A shared connection of the operator can keep the pipe open.
-            return new String(ssh.getInputStream().readNBytes(ssh.getInputStream().available()), StandardCharsets.UTF_8);
+            return new String(
+                    ssh.getInputStream().readNBytes(ssh.getInputStream().available()),
+                    StandardCharsets.UTF_8);
         } catch (IOException e) {
             return ErrorText.of(e);
         }
     }
 
-    /** Starts a root shell on the host. The caller writes its script, so no secret is on a command line. */
+    /**
+     * Starts a root shell on the host. The caller writes its script, so no secret is on a command
+     * line.
+     */
     private Process shell(String host) {
         List<String> command = new ArrayList<>(List.of("ssh", "-T"));
         options.forEach(option -> command.addAll(List.of("-o", option)));
@@ -114,7 +133,8 @@ final class SshConnections implements AutoCloseable {
         try {
             return new ProcessBuilder(command).redirectErrorStream(true).start();
         } catch (IOException e) {
-            throw new StepFailure("could not run ssh for %s: %s".formatted(host, ErrorText.of(e)), e);
+            throw new StepFailure(
+                    "could not run ssh for %s: %s".formatted(host, ErrorText.of(e)), e);
         }
     }
 

@@ -32,7 +32,8 @@ interface Step {
         public void run(StepRunner runner) {
             runner.directory().update(runner.facts().files());
             if (runner.facts().files().changesSecrets()) {
-                runner.report("The subdirectory \"secrets\" has changed; update your copies of it.");
+                runner.report(
+                        "The subdirectory \"secrets\" has changed; update your copies of it.");
             }
         }
     }

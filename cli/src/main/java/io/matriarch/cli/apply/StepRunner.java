@@ -1,9 +1,5 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.HostRequest;
-import io.matriarch.engine.host.Marker;
-import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.Surroundings;
@@ -23,6 +19,10 @@ import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.Marker;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.LoginRejection;
@@ -41,7 +41,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Carries out the steps of a plan. A step that fails throws {@link StepFailure}. */
@@ -175,7 +174,14 @@ record StepRunner(
     }
 
     private void upload(Node node, ClusterFiles files) {
-        ssh.call(node.spec().host(), new MemberRequest.Install(files.of(node.spec()), node.host().has(Fact.MODIFIED), true, false, List.of()));
+        ssh.call(
+                node.spec().host(),
+                new MemberRequest.Install(
+                        files.of(node.spec()),
+                        node.host().has(Fact.MODIFIED),
+                        true,
+                        false,
+                        List.of()));
     }
 
     /** Unlike the signal, the request returns after the reload, and it tests the new password. */
@@ -264,16 +270,28 @@ record StepRunner(
         call(facts.nodes(), new MemberRequest.Unmark(Marker.PARAMETERS_DUE.name()));
     }
 
-    /** Saves the dynamic configuration in the directory, and the base of the next merge on the hosts too. */
+    /**
+     * Saves the dynamic configuration in the directory, and the base of the next merge on the hosts
+     * too.
+     */
     void saveHistory(DynamicMerge merge) {
         facts.history().write(directory, merge);
-        call(facts.nodes().stream().filter(node -> !node.spec().witness()).toList(), MemberRequest.Mark.of(Marker.BOOTSTRAP, facts.history().baseText(merge.nextBase())));
+        call(
+                facts.nodes().stream().filter(node -> !node.spec().witness()).toList(),
+                MemberRequest.Mark.of(
+                        Marker.BOOTSTRAP, facts.history().baseText(merge.nextBase())));
     }
 
     /** So that a repeated run still restarts PostgreSQL, if these parameters need that. */
     void markRestartDue(List<String> parameters) {
         if (!parameters.isEmpty()) {
-            call(facts.nodes(), new MemberRequest.Mark(Map.of(Marker.PARAMETERS_DUE.name(), String.join("\n", parameters) + "\n"), true));
+            call(
+                    facts.nodes(),
+                    new MemberRequest.Mark(
+                            Map.of(
+                                    Marker.PARAMETERS_DUE.name(),
+                                    String.join("\n", parameters) + "\n"),
+                            true));
         }
     }
 
@@ -352,9 +370,9 @@ record StepRunner(
             }
             if (System.nanoTime() - reportAt > 0) {
                 if (!reason.equals(reported)) {
-report("waiting: " + reason);
-reported = reason;
-}
+                    report("waiting: " + reason);
+                    reported = reason;
+                }
                 afterReport.accept(seen);
                 reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
             }

@@ -1,7 +1,5 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.generate.ClusterConfigs;
@@ -16,6 +14,8 @@ import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.config.dynamic.ConfigText;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.MemberRequest;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ record Survey(
     private static final List<BiFunction<Ssh, Facts, SectionPlanner>> SECTIONS =
             List.of(
                     AllowlistCheck::survey,
-TakeoverChecks::survey,
+                    TakeoverChecks::survey,
                     VirtualIpSurvey::take,
                     DatabasePlanner::survey,
                     BackupSurvey::take);
@@ -79,7 +79,7 @@ TakeoverChecks::survey,
             stale =
                     LeaderSql.of(ssh, facts, cluster.view())
                             .filter(_ -> facts.takeover().isEmpty())
-.map(RolePasswords::new)
+                            .map(RolePasswords::new)
                             .map(RolePasswords::stale);
         } catch (StepFailure e) {
             surroundings
@@ -112,10 +112,15 @@ TakeoverChecks::survey,
         Map<String, Object> login =
                 facts.nodes().stream()
                         .filter(node -> node.stays() && !node.spec().witness())
-                        .map(node -> DynamicSettings.section(node.host().config().document(), "restapi.authentication"))
+                        .map(
+                                node ->
+                                        DynamicSettings.section(
+                                                node.host().config().document(),
+                                                "restapi.authentication"))
                         .findFirst()
                         .orElse(Map.of());
-        try (ClusterClient client = client(ctlConfig(Map.of("ctl", Map.of("authentication", login))))) {
+        try (ClusterClient client =
+                client(ctlConfig(Map.of("ctl", Map.of("authentication", login))))) {
             return new DynamicPreflight(ssh, facts, merge.get()).errors(client);
         }
     }
@@ -139,7 +144,11 @@ TakeoverChecks::survey,
     private Node inspect(ClusterNode spec) {
         ConfigFile wanted = ConfigFile.of(files.of(spec, ClusterDirectory.MEMBER_CONFIG));
         Function<String, HostFacts> withDataIn =
-                directory -> inspect(spec.host(), Optional.of(postgres(spec, wanted, directory)).filter(_ -> !spec.witness()));
+                directory ->
+                        inspect(
+                                spec.host(),
+                                Optional.of(postgres(spec, wanted, directory))
+                                        .filter(_ -> !spec.witness()));
         HostFacts host = withDataIn.apply(wanted.get(DATA_DIR));
         String installed = host.config().get(DATA_DIR);
         // A changed path must not hide the data.
@@ -215,10 +224,12 @@ TakeoverChecks::survey,
                     "raft", Map.of("partner_addrs", nodes.stream().map(Identity::raft).toList()));
         }
         return ctlConfig(addresses);
-}
+    }
 
-private String ctlConfig(Map<String, Object> changes) {
-return ClusterConfigs.text(DynamicConfig.patch(YamlText.parseMapping(ctlConfig(), ClusterDirectory.CTL_CONFIG), changes));
+    private String ctlConfig(Map<String, Object> changes) {
+        return ClusterConfigs.text(
+                DynamicConfig.patch(
+                        YamlText.parseMapping(ctlConfig(), ClusterDirectory.CTL_CONFIG), changes));
     }
 
     private ClusterClient client(String config) {

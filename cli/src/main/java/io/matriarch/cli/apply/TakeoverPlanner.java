@@ -1,10 +1,11 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.engine.host.Fact;
 import java.util.List;
 import java.util.Map;
-import io.matriarch.cli.generate.StrictMode;
+
 /**
  * Plans how an existing server becomes the first primary. It keeps running until its daemon has the
  * lease, and then restarts once. Strict mode comes last, because commits would wait for the first
@@ -16,7 +17,9 @@ record TakeoverPlanner(Facts facts, Node node, ApplyPlan plan) {
             plan.refuse("a takeover needs all hosts, so it cannot have --skip");
         }
         if (!node.canLead()) {
-            plan.refuse("%s has the existing server, so it cannot have the tag nofailover before the takeover is complete", node.name());
+            plan.refuse(
+                    "%s has the existing server, so it cannot have the tag nofailover before the takeover is complete",
+                    node.name());
         }
         List<Node> others = facts.nodes().stream().filter(it -> !it.equals(node)).toList();
         plan.addFor(Step.Install::new, others, Node::needsInstall);
@@ -36,10 +39,19 @@ record TakeoverPlanner(Facts facts, Node node, ApplyPlan plan) {
         }
         if (node.host().has(Fact.FOREIGN_SERVER)) {
             Map<String, String> parameters = node.firstParameters();
-            plan.add(new TakeoverSteps.Restart(node, node.host().get(Fact.ALTERED).lines().filter(parameters::containsKey).toList()));
+            plan.add(
+                    new TakeoverSteps.Restart(
+                            node,
+                            node.host()
+                                    .get(Fact.ALTERED)
+                                    .lines()
+                                    .filter(parameters::containsKey)
+                                    .toList()));
         }
         plan.add(new TakeoverSteps.AwaitStandbys());
-        plan.add(new TakeoverSteps.Complete(node, StrictMode.isOn(DynamicSettings.of(facts.files().cluster()))));
+        plan.add(
+                new TakeoverSteps.Complete(
+                        node, StrictMode.isOn(DynamicSettings.of(facts.files().cluster()))));
         plan.addFor(Step.CheckLogins::new, facts.nodes(), it -> !it.spec().witness());
     }
 }

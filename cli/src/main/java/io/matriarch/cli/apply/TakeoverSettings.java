@@ -1,24 +1,25 @@
 package io.matriarch.cli.apply;
 
-import java.util.ArrayList;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
-import java.util.Collections;
-import io.matriarch.engine.config.guc.ControlledParameters;
-import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.cli.generate.SettingText;
+import io.matriarch.cli.generate.VirtualIp;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.config.guc.ControlledParameters;
+import io.matriarch.engine.config.value.Words;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import io.matriarch.engine.config.value.HostPort;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.Set;
-import io.matriarch.cli.generate.SettingText;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.matriarch.cli.generate.VirtualIp;
-import io.matriarch.engine.config.value.Words;
+
 /** Puts the paths, parameters and access rules of an existing server into a new cluster. Pure. */
 public record TakeoverSettings(ExistingServer server) {
     private static final String REPLICATION = "replicator";
@@ -31,29 +32,43 @@ public record TakeoverSettings(ExistingServer server) {
     static final List<String> ROLES = List.of(ExistingServer.SUPERUSER, REPLICATION, REWIND);
 
     /** The members have the cluster's certificates, and no directory of the package below /run. */
-    private static final List<String> REPLACED = List.of("ssl", "ssl_cert_file", "ssl_key_file", "stats_temp_directory");
+    private static final List<String> REPLACED =
+            List.of("ssl", "ssl_cert_file", "ssl_key_file", "stats_temp_directory");
 
     private static final Pattern OTHER_FILE = Pattern.compile("^include|^[^#]*(^|[\\s,])@");
 
     /**
-     * @param cluster with the defaults of a new cluster, of which only those for the cluster itself stay
+     * @param cluster with the defaults of a new cluster, of which only those for the cluster itself
+     *     stay
      * @param member on whose host the server runs
      */
     public ClusterSpec applyTo(ClusterSpec cluster, ClusterNode member) {
         if (server.standby()) {
-            throw new CtlError("The server of %s is a standby; name the host of its primary".formatted(member.name()));
+            throw new CtlError(
+                    "The server of %s is a standby; name the host of its primary"
+                            .formatted(member.name()));
         }
-        Map<String, Object> dynamic = new HashMap<>(Map.of("pg_hba", accessRules(), "parameters", shared(cluster)));
+        Map<String, Object> dynamic =
+                new HashMap<>(Map.of("pg_hba", accessRules(), "parameters", shared(cluster)));
         Stream.of("pg_ident", "pg_hosts")
                 .filter(file -> !server.draft().list("postgresql." + file).isEmpty())
-                .forEach(file -> dynamic.put(file, withoutOtherFiles(server.draft().list("postgresql." + file))));
+                .forEach(
+                        file ->
+                                dynamic.put(
+                                        file,
+                                        withoutOtherFiles(
+                                                server.draft().list("postgresql." + file))));
         Map<String, Object> bootstrap = new HashMap<>(Map.of("dcs", Map.of("postgresql", dynamic)));
         bootstrap.put("initdb", null);
-        return listening(cluster.patched(Map.of("bootstrap", bootstrap, "postgresql", local())), member);
+        return listening(
+                cluster.patched(Map.of("bootstrap", bootstrap, "postgresql", local())), member);
     }
 
     private Map<String, Object> local() {
-        Map<String, Object> own = new HashMap<>(DynamicSettings.section(server.draft().document(), "postgresql.parameters"));
+        Map<String, Object> own =
+                new HashMap<>(
+                        DynamicSettings.section(
+                                server.draft().document(), "postgresql.parameters"));
         own.keySet().removeAll(REPLACED);
         own.values().removeIf(""::equals);
         Map<String, Object> superuser = new HashMap<>();
@@ -70,22 +85,37 @@ public record TakeoverSettings(ExistingServer server) {
         local.put("parameters", own);
         local.put(
                 "authentication",
-                Map.of("superuser", superuser, "replication", Map.of("username", free(REPLICATION)), "rewind", Map.of("username", free(REWIND))));
+                Map.of(
+                        "superuser",
+                        superuser,
+                        "replication",
+                        Map.of("username", free(REPLICATION)),
+                        "rewind",
+                        Map.of("username", free(REWIND))));
         return local;
     }
 
     private Map<String, Object> shared(ClusterSpec cluster) {
-        Map<String, Object> shared = new HashMap<>(DynamicSettings.section(server.draft().document(), DynamicSettings.PREFIX + "postgresql.parameters"));
+        Map<String, Object> shared =
+                new HashMap<>(
+                        DynamicSettings.section(
+                                server.draft().document(),
+                                DynamicSettings.PREFIX + "postgresql.parameters"));
         shared.keySet().removeAll(REPLACED);
         // pg_rewind needs it.
         shared.remove("wal_log_hints");
         // A cluster cannot run with a value such as wal_level = minimal, so its default applies.
-        shared.entrySet().removeIf(parameter -> {
-            List<String> objections = new ArrayList<>();
-            ControlledParameters.inForce(Map.of(parameter.getKey(), parameter.getValue()), objections);
-            return !objections.isEmpty();
-        });
-        DynamicSettings.section(DynamicSettings.of(cluster), "postgresql.parameters").keySet().forEach(name -> shared.putIfAbsent(name, null));
+        shared.entrySet()
+                .removeIf(
+                        parameter -> {
+                            List<String> objections = new ArrayList<>();
+                            ControlledParameters.inForce(
+                                    Map.of(parameter.getKey(), parameter.getValue()), objections);
+                            return !objections.isEmpty();
+                        });
+        DynamicSettings.section(DynamicSettings.of(cluster), "postgresql.parameters")
+                .keySet()
+                .forEach(name -> shared.putIfAbsent(name, null));
         return shared;
     }
 
@@ -98,11 +128,17 @@ public record TakeoverSettings(ExistingServer server) {
         return !server.setting("ssl_ca_file").isEmpty();
     }
 
-    /** For each existing role, the server's rules come first, so each client meets the same rule as before. */
+    /**
+     * For each existing role, the server's rules come first, so each client meets the same rule as
+     * before.
+     */
     private List<String> accessRules() {
         // A rule for SCRAM rejects an MD5 hash, and one for MD5 accepts both.
         boolean md5 =
-                server.setting("password_encryption").equals("md5") || server.secrets().getOrDefault(ExistingServer.SUPERUSER, "").startsWith("md5");
+                server.setting("password_encryption").equals("md5")
+                        || server.secrets()
+                                .getOrDefault(ExistingServer.SUPERUSER, "")
+                                .startsWith("md5");
         String method = md5 ? "md5" : "scram-sha-256";
         List<String> rules = new ArrayList<>();
         rules.add("hostssl replication %s all %s".formatted(free(REPLICATION), method));
@@ -110,7 +146,11 @@ public record TakeoverSettings(ExistingServer server) {
         rules.addAll(withoutOtherFiles(server.accessRules()));
         rules.add(
                 "hostssl all,replication %s %s"
-                        .formatted(ExistingServer.SUPERUSER, hasOwnClientCa() ? "samenet " + method : "all " + method + " clientcert=verify-ca"));
+                        .formatted(
+                                ExistingServer.SUPERUSER,
+                                hasOwnClientCa()
+                                        ? "samenet " + method
+                                        : "all " + method + " clientcert=verify-ca"));
         return rules;
     }
 
@@ -119,15 +159,20 @@ public record TakeoverSettings(ExistingServer server) {
             if (OTHER_FILE.matcher(rule).find()) {
                 throw new CtlError(
                         "The server's rule \"%s\" reads another file, which the other members would lack; write that file's contents into the rules, and reload"
-                                .formatted(SettingText.of("rule", Optional.of(rule), Optional.empty())));
+                                .formatted(
+                                        SettingText.of(
+                                                "rule", Optional.of(rule), Optional.empty())));
             }
         }
         return rules;
     }
 
-    /** The server keeps its addresses. Unless it has all, they are of no use to the other members. */
+    /**
+     * The server keeps its addresses. Unless it has all, they are of no use to the other members.
+     */
     private ClusterSpec listening(ClusterSpec cluster, ClusterNode member) {
-        Set<String> addresses = new LinkedHashSet<>(Words.split(server.setting("listen_addresses")));
+        Set<String> addresses =
+                new LinkedHashSet<>(Words.split(server.setting("listen_addresses")));
         int port = member.ports().postgres();
         if (cluster.section(VirtualIp.class).isPresent() || !member.hasIpAddress()) {
             return cluster;
@@ -136,9 +181,18 @@ public record TakeoverSettings(ExistingServer server) {
             return cluster.patched(Map.of("postgresql", Map.of("listen", "*:" + port)));
         }
         addresses.add(member.host());
-        String listen = new HostPort(List.copyOf(addresses), port).toString();
+        String listen =
+                addresses.stream()
+                        .map(it -> it.contains(":") ? "[" + it + "]" : it)
+                        .collect(Collectors.joining(",", "", ":" + port));
         ClusterNode changed =
-                new ClusterNode(member.name(), member.host(), member.site(), false, member.ports(), Map.of("postgresql", Map.of("listen", listen)));
+                new ClusterNode(
+                        member.name(),
+                        member.host(),
+                        member.site(),
+                        false,
+                        member.ports(),
+                        Map.of("postgresql", Map.of("listen", listen)));
         return new ClusterSpec(
                 cluster.name(),
                 cluster.nodes().stream().map(node -> node.equals(member) ? changed : node).toList(),

@@ -1,23 +1,25 @@
 package io.matriarch.cli.apply;
 
 import io.matriarch.cli.generate.DynamicSettings;
+import io.matriarch.cli.generate.StrictMode;
+import io.matriarch.cli.maintenance.MemberCheckApi;
+import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.Marker;
+import io.matriarch.engine.host.MemberRequest;
+import io.matriarch.engine.host.TakeoverRequest;
 import java.util.List;
 import java.util.Map;
-import io.matriarch.engine.host.Marker;
-import io.matriarch.cli.maintenance.MemberCheckApi;
-import io.matriarch.engine.host.MemberRequest;
 import java.util.Optional;
-import io.matriarch.cli.maintenance.StepFailure;
-import io.matriarch.cli.generate.StrictMode;
-import io.matriarch.engine.host.TakeoverRequest;
+
 /** The steps of a takeover. The host has {@link Marker#TAKEOVER} from the first to the last. */
 final class TakeoverSteps {
     private TakeoverSteps() {}
 
     /** The member's files, from which the cluster gets its first dynamic configuration. */
     private static Map<String, String> filesWithoutStrictMode(Node node) {
-        Map<String, Object> lenient = Map.of("bootstrap", Map.of("dcs", Map.of(StrictMode.KEY, false)));
+        Map<String, Object> lenient =
+                Map.of("bootstrap", Map.of("dcs", Map.of(StrictMode.KEY, false)));
         boolean strict = StrictMode.isOn(DynamicSettings.of(node.files().cluster()));
         return (strict ? node.files().with(node.spec(), lenient) : node.files()).of(node.spec());
     }
@@ -25,7 +27,8 @@ final class TakeoverSteps {
     record CreateTablespaces(Node node, List<String> directories) implements Step {
         @Override
         public String title() {
-            return "create %s on %s, for the tablespaces; mount any disk for that first".formatted(String.join(", ", directories), node.name());
+            return "create %s on %s, for the tablespaces; mount any disk for that first"
+                    .formatted(String.join(", ", directories), node.name());
         }
 
         @Override
@@ -37,13 +40,15 @@ final class TakeoverSteps {
     record Prepare(Node node) implements Step {
         @Override
         public String title() {
-            return "install the files on %s, and check that it reaches the DCS".formatted(node.name());
+            return "install the files on %s, and check that it reaches the DCS"
+                    .formatted(node.name());
         }
 
         @Override
         public void run(StepRunner runner) {
             runner.call(List.of(node), new TakeoverRequest.Prepare(filesWithoutStrictMode(node)));
-            runner.call(List.of(node), new TakeoverRequest.CheckDcs(node.files().cluster().usesRaft()));
+            runner.call(
+                    List.of(node), new TakeoverRequest.CheckDcs(node.files().cluster().usesRaft()));
         }
     }
 
@@ -55,20 +60,33 @@ final class TakeoverSteps {
 
         @Override
         public void run(StepRunner runner) {
-            runner.call(List.of(node), new MemberRequest.Install(filesWithoutStrictMode(node), node.host().has(Fact.MODIFIED), true, false, List.of()));
+            runner.call(
+                    List.of(node),
+                    new MemberRequest.Install(
+                            filesWithoutStrictMode(node),
+                            node.host().has(Fact.MODIFIED),
+                            true,
+                            false,
+                            List.of()));
         }
     }
 
     record StartDaemon(Node node) implements Step {
         @Override
         public String title() {
-            return "start the daemon on %s, which takes over the running server, and starts it at boot from now on".formatted(node.name());
+            return "start the daemon on %s, which takes over the running server, and starts it at boot from now on"
+                    .formatted(node.name());
         }
 
         @Override
         public void run(StepRunner runner) {
             runner.call(
-                    List.of(node), new TakeoverRequest.StartDaemon(Survey.postgres(node.spec(), node.wanted(), node.wanted().get("postgresql.data_dir"))));
+                    List.of(node),
+                    new TakeoverRequest.StartDaemon(
+                            Survey.postgres(
+                                    node.spec(),
+                                    node.wanted(),
+                                    node.wanted().get("postgresql.data_dir"))));
         }
     }
 
@@ -84,33 +102,66 @@ final class TakeoverSteps {
             DynamicSteps.replace(
                     runner,
                     view -> {
-                        DynamicMerge merge = runner.facts().mergeWith(view).orElseThrow(() -> new StepFailure("the DCS has no config key"));
-                        return merge.live().with(merge.wanted(), merge.writes().stream().filter(it -> !it.text().equals(StrictMode.KEY)).toList()).document();
+                        DynamicMerge merge =
+                                runner.facts()
+                                        .mergeWith(view)
+                                        .orElseThrow(
+                                                () -> new StepFailure("the DCS has no config key"));
+                        return merge.live()
+                                .with(
+                                        merge.wanted(),
+                                        merge.writes().stream()
+                                                .filter(it -> !it.text().equals(StrictMode.KEY))
+                                                .toList())
+                                .document();
                     });
         }
     }
 
     /**
-     * @param altered the parameters for which {@code ALTER SYSTEM} would override {@code cluster.yml}
+     * @param altered the parameters for which {@code ALTER SYSTEM} would override {@code
+     *     cluster.yml}
      */
     record Restart(Node node, List<String> altered) implements Step {
         @Override
         public String title() {
-            String reset = altered.isEmpty() ? "" : "run ALTER SYSTEM RESET for %s, which cluster.yml now sets, and ".formatted(String.join(", ", altered));
-            return "%srestart PostgreSQL on %s; all sessions end, and writes fail until it is back".formatted(reset, node.name());
+            String reset =
+                    altered.isEmpty()
+                            ? ""
+                            : "run ALTER SYSTEM RESET for %s, which cluster.yml now sets, and "
+                                    .formatted(String.join(", ", altered));
+            return "%srestart PostgreSQL on %s; all sessions end, and writes fail until it is back"
+                    .formatted(reset, node.name());
         }
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
             runner.awaitApplied(List.of(node));
-            List<String> errors = new MemberCheckApi(runner.client().session.api()).restartErrors(ClusterClient.member(node.identity()));
+            List<String> errors =
+                    new MemberCheckApi(runner.client().session.api())
+                            .restartErrors(ClusterClient.member(node.identity()));
             if (!errors.isEmpty()) {
-                throw new StepFailure("PostgreSQL was not restarted, because it would not start again: " + String.join("; ", errors));
+                throw new StepFailure(
+                        "PostgreSQL was not restarted, because it would not start again: "
+                                + String.join("; ", errors));
             }
             if (!altered.isEmpty()) {
-                runner.leaderSql().run(altered.stream().map(name -> "ALTER SYSTEM RESET " + LeaderSql.identifier(name)));
+                runner.leaderSql()
+                        .run(
+                                altered.stream()
+                                        .map(
+                                                name ->
+                                                        "ALTER SYSTEM RESET "
+                                                                + LeaderSql.identifier(name)));
             }
-            Optional<String> failure = runner.client().send(node.identity(), "POST", "/restart", Map.of(), runner.ssh().timeout());
+            Optional<String> failure =
+                    runner.client()
+                            .send(
+                                    node.identity(),
+                                    "POST",
+                                    "/restart",
+                                    Map.of(),
+                                    runner.ssh().timeout());
             if (failure.isPresent()) {
                 throw new StepFailure("could not restart PostgreSQL: " + failure.get());
             }
@@ -133,13 +184,18 @@ final class TakeoverSteps {
     record Complete(Node node, boolean strict) implements Step {
         @Override
         public String title() {
-            return strict ? "turn strict mode on, which completes the takeover" : "complete the takeover";
+            return strict
+                    ? "turn strict mode on, which completes the takeover"
+                    : "complete the takeover";
         }
 
         @Override
         public void run(StepRunner runner) throws InterruptedException {
             if (strict) {
-                runner.await(view -> runner.toAnyMember("PATCH", "/config", Map.of(StrictMode.KEY, true), view));
+                runner.await(
+                        view ->
+                                runner.toAnyMember(
+                                        "PATCH", "/config", Map.of(StrictMode.KEY, true), view));
             }
             runner.reloadWith(node, node.files());
             runner.call(List.of(node), new MemberRequest.Unmark(Marker.TAKEOVER.name()));

@@ -1,7 +1,7 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.KeepalivedService;
+import io.matriarch.engine.host.Fact;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ record VirtualIpHost(Map<String, String> facts) {
             Pattern.compile("(?m)^([\\da-f.:]+)/(\\d+) dev ([\\w.-]+)( |$)");
 
     String get(Fact fact) {
-return fact.in(facts);
+        return fact.in(facts);
     }
 
     boolean has(Fact fact) {

@@ -1,8 +1,8 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
 import io.matriarch.cli.generate.KeepalivedService;
 import io.matriarch.cli.generate.VirtualIp;
+import io.matriarch.engine.host.Fact;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +85,9 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
                     "virtual_ip %s is the network's own or broadcast address; choose another one",
                     ip.host());
         }
-        if (!hosts.containsKey(node.spec().host()) || host.has(Fact.ERROR) || !node.canLead() && service(node).isEmpty()) {
+        if (!hosts.containsKey(node.spec().host())
+                || host.has(Fact.ERROR)
+                || !node.canLead() && service(node).isEmpty()) {
             return;
         }
         Optional<String> obstacle = obstacle(ip, host, where);
@@ -102,7 +104,8 @@ record VirtualIpPlanner(Facts facts, Map<String, VirtualIpHost> hosts, VirtualIp
             return Optional.of(
                     "%s: virtual_ip needs the program %s; install its package"
                             .formatted(
-                                    where, host.get(Fact.MISSING).lines().findFirst().orElseThrow()));
+                                    where,
+                                    host.get(Fact.MISSING).lines().findFirst().orElseThrow()));
         }
         if (host.device().isEmpty()) {
             return Optional.of(

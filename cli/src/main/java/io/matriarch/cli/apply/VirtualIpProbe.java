@@ -1,11 +1,11 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.VirtualIpRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.VirtualIp;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.VirtualIpRequest;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -45,11 +45,12 @@ record VirtualIpProbe(Ssh ssh, Facts facts) {
                                 .filter(it -> !it.witness())
                                 .map(ClusterNode::host)
                                 .toList(),
-                        host ->
-                                ssh.call(
-                                        host, request));
+                        host -> ssh.call(host, request));
         return Optional.of("only the primary's own host reaches it")
                 .filter(any -> results.stream().anyMatch(it -> it.containsKey(Fact.FAILED.key())))
-                .filter(any -> results.stream().noneMatch(it -> it.containsKey(Fact.CONNECTED.key())));
+                .filter(
+                        any ->
+                                results.stream()
+                                        .noneMatch(it -> it.containsKey(Fact.CONNECTED.key())));
     }
 }

@@ -1,11 +1,11 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.HostRequest;
-import io.matriarch.engine.host.VirtualIpRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.KeepalivedService;
 import io.matriarch.cli.generate.VirtualIp;
 import io.matriarch.cli.maintenance.Poller;
+import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.VirtualIpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,8 @@ final class VirtualIpSteps {
 
         private Optional<String> install(StepRunner runner, Node node) {
             KeepalivedService service = services.get(node.name());
-            HostRequest request = new VirtualIpRequest.InstallAddress(service.ip().host(), service.files());
+            HostRequest request =
+                    new VirtualIpRequest.InstallAddress(service.ip().host(), service.files());
             return new VirtualIpHost(runner.ssh().call(node.spec().host(), request))
                     .serviceError(node.name());
         }
@@ -48,7 +49,8 @@ final class VirtualIpSteps {
 
         @Override
         public void run(StepRunner runner) {
-            AtOnce.each(hosts, host -> runner.ssh().call(host, new VirtualIpRequest.RemoveAddress()));
+            AtOnce.each(
+                    hosts, host -> runner.ssh().call(host, new VirtualIpRequest.RemoveAddress()));
         }
     }
 

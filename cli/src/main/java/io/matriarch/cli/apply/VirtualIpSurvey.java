@@ -1,10 +1,10 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.VirtualIpRequest;
 import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.generate.VirtualIp;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.VirtualIpRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,14 +24,28 @@ final class VirtualIpSurvey {
                         .distinct()
                         .toList();
         Map<String, VirtualIpHost> hosts =
-                AtOnce.ask(reachable, it -> Map.entry(it, ask(ssh, it, new VirtualIpRequest.InspectAddress(address)))).stream()
+                AtOnce.ask(
+                                reachable,
+                                it ->
+                                        Map.entry(
+                                                it,
+                                                ask(
+                                                        ssh,
+                                                        it,
+                                                        new VirtualIpRequest.InspectAddress(
+                                                                address))))
+                        .stream()
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         VirtualIpPlanner planner = new VirtualIpPlanner(facts, hosts, new VirtualIpHost(Map.of()));
         return planner.prober()
                 .map(
                         host -> {
                             String device = hosts.get(host).device().orElseThrow();
-                            return ask(ssh, host, new VirtualIpRequest.FindNeighbor(address.orElseThrow(), device));
+                            return ask(
+                                    ssh,
+                                    host,
+                                    new VirtualIpRequest.FindNeighbor(
+                                            address.orElseThrow(), device));
                         })
                 .map(probe -> new VirtualIpPlanner(facts, hosts, probe))
                 .orElse(planner);
@@ -39,8 +53,7 @@ final class VirtualIpSurvey {
 
     private static VirtualIpHost ask(Ssh ssh, String host, VirtualIpRequest request) {
         try {
-            return new VirtualIpHost(
-                    ssh.call(host, request));
+            return new VirtualIpHost(ssh.call(host, request));
         } catch (StepFailure e) {
             return new VirtualIpHost(Map.of(Fact.ERROR.key(), e.getMessage()));
         }

@@ -1,6 +1,5 @@
 package io.matriarch.cli.client;
 
-import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** One question to several members at the same time: who is silent holds up none of the others. */

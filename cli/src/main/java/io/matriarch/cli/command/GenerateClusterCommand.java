@@ -1,7 +1,6 @@
 package io.matriarch.cli.command;
 
 import io.matriarch.cli.apply.ExistingServer;
-import io.matriarch.cli.generate.Takeover;
 import io.matriarch.cli.apply.TakeoverSettings;
 import io.matriarch.cli.generate.ClusterCheck;
 import io.matriarch.cli.generate.ClusterDirectory;
@@ -16,6 +15,7 @@ import io.matriarch.cli.generate.Section;
 import io.matriarch.cli.generate.SettingsFile;
 import io.matriarch.cli.generate.SshOptions;
 import io.matriarch.cli.generate.StrictMode;
+import io.matriarch.cli.generate.Takeover;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -54,7 +54,8 @@ final class GenerateClusterCommand extends CtlCommand {
     @Option(
             names = "--from",
             paramLabel = "MEMBER",
-            description = "Read the paths, parameters and access rules of the running PostgreSQL server on this member's host, over SSH. apply then takes that server over.")
+            description =
+                    "Read the paths, parameters and access rules of the running PostgreSQL server on this member's host, over SSH. apply then takes that server over.")
     private Optional<String> from = Optional.empty();
 
     @Option(
@@ -186,7 +187,10 @@ final class GenerateClusterCommand extends CtlCommand {
                                         StrictMode.describe(DynamicSettings.of(cluster)),
                                         directory.expiry()));
         if (from.isPresent()) {
-            console().line("To see what changes on the server, and to take it over, run:\n  " + InstallSteps.apply(path));
+            console()
+                    .line(
+                            "To see what changes on the server, and to take it over, run:\n  "
+                                    + InstallSteps.apply(path));
             return Verdict.DONE;
         }
         console().line(InstallSteps.of(path, cluster.nodes()));
@@ -208,8 +212,13 @@ final class GenerateClusterCommand extends CtlCommand {
                             .formatted(dcsFile.get()));
         }
         String section = dcs.keySet().stream().findFirst().orElse(ClusterSpec.RAFT);
-        Map<String, Object> settings = DynamicConfig.patch(DynamicConfig.patch(from.isEmpty() ? paths() : Map.of(), dcs), written);
-        ClusterSpec cluster = new ClusterSpec(name, nodes, clientHosts, configDir, section, settings).withDefaults(!asynchronous).with(sections());
+        Map<String, Object> settings =
+                DynamicConfig.patch(
+                        DynamicConfig.patch(from.isEmpty() ? paths() : Map.of(), dcs), written);
+        ClusterSpec cluster =
+                new ClusterSpec(name, nodes, clientHosts, configDir, section, settings)
+                        .withDefaults(!asynchronous)
+                        .with(sections());
         return from.map(member -> withServer(cluster, member, written)).orElse(cluster);
     }
 
@@ -218,20 +227,32 @@ final class GenerateClusterCommand extends CtlCommand {
      */
     private ClusterSpec withServer(ClusterSpec cluster, String name, Map<String, Object> written) {
         if (binDir.isPresent() || dataDir.isPresent()) {
-            throw new CtlError("--from takes the paths from the server, so it cannot be combined with --bin-dir or --data-dir");
+            throw new CtlError(
+                    "--from takes the paths from the server, so it cannot be combined with --bin-dir or --data-dir");
         }
         ClusterNode member =
                 cluster.members().stream()
                         .filter(it -> it.name().equals(name))
                         .findFirst()
-                        .orElseThrow(() -> new CtlError("--from needs the name of a member, such as " + cluster.members().getFirst().name()));
+                        .orElseThrow(
+                                () ->
+                                        new CtlError(
+                                                "--from needs the name of a member, such as "
+                                                        + cluster.members().getFirst().name()));
         ExistingServer server = ExistingServer.read(cluster, member, surroundings().nap());
         ClusterSpec result = new TakeoverSettings(server).applyTo(cluster, member).patched(written);
-        if (!server.hasSuperuserPassword() || DynamicSettings.section(written, "postgresql.authentication.superuser").containsKey("password")) {
+        if (!server.hasSuperuserPassword()
+                || DynamicSettings.section(written, "postgresql.authentication.superuser")
+                        .containsKey("password")) {
             return result;
         }
         String password = console().secret("Password of the role postgres, which the members need");
-        return result.patched(Map.of("postgresql", Map.of("authentication", Map.of("superuser", Map.of("password", password)))));
+        return result.patched(
+                Map.of(
+                        "postgresql",
+                        Map.of(
+                                "authentication",
+                                Map.of("superuser", Map.of("password", password)))));
     }
 
     private List<Section> sections() {
@@ -245,7 +266,7 @@ final class GenerateClusterCommand extends CtlCommand {
                             Set.of()));
         }
         from.map(Takeover::new).ifPresent(sections::add);
-backup.section().ifPresent(sections::add);
+        backup.section().ifPresent(sections::add);
         virtualIp.section().ifPresent(sections::add);
         return sections;
     }

@@ -47,7 +47,8 @@ final class GenerateCommand extends CtlCommand {
                     GenerateClusterCommand.class,
                     GenerateFilesCommand.class,
                     GenerateMemberCommand.class,
-                    GenerateCertificatesCommand.class, GenerateDirectoryCommand.class);
+                    GenerateCertificatesCommand.class,
+                    GenerateDirectoryCommand.class);
 
     private static final RoutingPorts BALANCER = new RoutingPorts(5000, 5001);
 

@@ -1,20 +1,21 @@
 package io.matriarch.cli.command;
 
+import io.matriarch.cli.apply.DirectoryRecovery;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
-import picocli.CommandLine.Command;
-import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.generate.Databases;
-import io.matriarch.cli.apply.DirectoryRecovery;
+import io.matriarch.cli.generate.PasswordFile;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Verdict;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.matriarch.cli.generate.PasswordFile;
-import java.nio.file.Path;
-import io.matriarch.cli.terminal.Verdict;
+
 @Command(
         name = "directory",
         description = {
@@ -28,7 +29,10 @@ final class GenerateDirectoryCommand extends CtlCommand {
     @Parameters(index = "1", paramLabel = "HOST", description = "The host of any member.")
     private String host;
 
-    @Option(names = "--config-dir", paramLabel = "DIR", description = "Where the files are installed on the members (default: /etc/matriarch).")
+    @Option(
+            names = "--config-dir",
+            paramLabel = "DIR",
+            description = "Where the files are installed on the members (default: /etc/matriarch).")
     private Path configDir = Path.of("/etc/matriarch");
 
     @Mixin private SshOption ssh;
@@ -39,10 +43,19 @@ final class GenerateDirectoryCommand extends CtlCommand {
             throw new CtlError("\"%s\" already exists; name a new directory".formatted(path));
         }
         ClusterDirectory directory = new CertificateValidity().open(path, surroundings().clock());
-        ClusterSpec cluster = new DirectoryRecovery(surroundings(), directory, ssh.values()).run(ClusterNode.checkedHost(host), configDir, this::warn);
-        console().line("Recovered cluster.yml and the passwords of cluster \"%s\" in \"%s\".".formatted(cluster.name(), path));
-        for (String owner : cluster.section(Databases.class).map(Databases::owners).orElse(List.of())) {
-            console().line("Copy the password file of \"%s\" from an application to %s, or use --new-password.".formatted(owner, path.resolve(PasswordFile.name(owner))));
+        ClusterSpec cluster =
+                new DirectoryRecovery(surroundings(), directory, ssh.values())
+                        .run(ClusterNode.checkedHost(host), configDir, this::warn);
+        console()
+                .line(
+                        "Recovered cluster.yml and the passwords of cluster \"%s\" in \"%s\"."
+                                .formatted(cluster.name(), path));
+        for (String owner :
+                cluster.section(Databases.class).map(Databases::owners).orElse(List.of())) {
+            console()
+                    .line(
+                            "Copy the password file of \"%s\" from an application to %s, or use --new-password."
+                                    .formatted(owner, path.resolve(PasswordFile.name(owner))));
         }
         console()
                 .line(

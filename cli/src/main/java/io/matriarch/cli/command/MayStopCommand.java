@@ -1,17 +1,18 @@
 package io.matriarch.cli.command;
 
-import io.matriarch.cli.maintenance.ClusterHealth;
-import io.matriarch.cli.generate.ClusterSpec;
-import picocli.CommandLine.Command;
-import io.matriarch.engine.config.load.ConfigLoader;
-import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.Sessions;
+import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.maintenance.ClusterHealth;
+import io.matriarch.cli.maintenance.StopCheck;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.config.load.ConfigLoader;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import io.matriarch.cli.client.Sessions;
-import io.matriarch.cli.maintenance.StopCheck;
-import io.matriarch.cli.terminal.Verdict;
+
 @Command(
         name = "may-stop",
         description = {
@@ -22,7 +23,10 @@ final class MayStopCommand extends CtlCommand {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Name of the cluster.")
     private String cluster;
 
-    @Parameters(index = "1", paramLabel = "MEMBER", description = "Name of the member, or the host of a witness.")
+    @Parameters(
+            index = "1",
+            paramLabel = "MEMBER",
+            description = "Name of the member, or the host of a witness.")
     private String node;
 
     @Override
@@ -30,10 +34,19 @@ final class MayStopCommand extends CtlCommand {
         try (CtlSession session = open(Optional.of(cluster))) {
             Sessions sessions = surroundings().sessions();
             ClusterHealth health = ClusterHealth.of(session.api(), session.picture().view());
-            boolean raft = ConfigLoader.document(sessions.file(options()), surroundings().environment()).containsKey(ClusterSpec.RAFT);
-            StopCheck check = new StopCheck(health, raft ? StopCheck.voters(sessions.raft(options(), Optional.of(cluster))) : List.of());
+            boolean raft =
+                    ConfigLoader.document(sessions.file(options()), surroundings().environment())
+                            .containsKey(ClusterSpec.RAFT);
+            StopCheck check =
+                    new StopCheck(
+                            health,
+                            raft
+                                    ? StopCheck.voters(
+                                            sessions.raft(options(), Optional.of(cluster)))
+                                    : List.of());
             if (!check.knows(node)) {
-                throw new CtlError("Cluster %s has no member or witness \"%s\"".formatted(cluster, node));
+                throw new CtlError(
+                        "Cluster %s has no member or witness \"%s\"".formatted(cluster, node));
             }
             List<String> obstacles = check.obstacles(node);
             console().line(node + (obstacles.isEmpty() ? " may stop now." : " must not stop now:"));

@@ -36,8 +36,8 @@ public final class BackupCertificates {
     }
 
     private static String path(Optional<ClusterNode> member) {
-        return SecretFiles.BACKUP_TLS + "%s.pem"
-                .formatted(member.map(it -> MEMBER + "-" + it.name()).orElse(REPOSITORY));
+        return SecretFiles.BACKUP_TLS
+                + "%s.pem".formatted(member.map(it -> MEMBER + "-" + it.name()).orElse(REPOSITORY));
     }
 
     static Map<String, String> render(Section.Inputs inputs, String repositoryHost)

@@ -28,7 +28,6 @@ record CaFiles(
         List<Map.Entry<String, String>> changes) {
     static final String NEXT_KEY = SecretFiles.PREFIX + "ca-next.key";
 
-
     static CaFiles create(String cluster, Instant now)
             throws GeneralSecurityException, IOException {
         CertificateAuthority ca = CertificateAuthority.create(cluster, now);
@@ -47,7 +46,8 @@ record CaFiles(
         CertificateAuthority signer =
                 Files.notExists(key)
                         ? CertificateAuthority.withoutKey(bundle.getFirst())
-                        : CertificateAuthority.find(bundle, key).orElseThrow(() -> new IOException("ca.key does not match ca.crt"));
+                        : CertificateAuthority.find(bundle, key)
+                                .orElseThrow(() -> new IOException("ca.key does not match ca.crt"));
         if (bundle.indexOf(signer.certificate()) > 0) {
             return new CaFiles(signer, bundle, Optional.empty(), List.of());
         }

@@ -40,7 +40,8 @@ final class CertificateAuthority {
             throws GeneralSecurityException, IOException {
         KeyPair keys = newKeys();
         return new CertificateAuthority(
-                CertificateBuilder.ofCa(cluster, keys, now, now.plus(LIFETIME)), Optional.of(keys.getPrivate()));
+                CertificateBuilder.ofCa(cluster, keys, now, now.plus(LIFETIME)),
+                Optional.of(keys.getPrivate()));
     }
 
     static CertificateAuthority withoutKey(X509Certificate certificate) {
@@ -48,10 +49,11 @@ final class CertificateAuthority {
     }
 
     private PrivateKey key() {
-        return key.orElseThrow(() ->
-                new CtlError(
-                        "Could not issue a certificate, because %s is missing; restore it from your copy, or first replace the CA with --add-ca and --switch-ca"
-                                .formatted(SecretFiles.CA_KEY)));
+        return key.orElseThrow(
+                () ->
+                        new CtlError(
+                                "Could not issue a certificate, because %s is missing; restore it from your copy, or first replace the CA with --add-ca and --switch-ca"
+                                        .formatted(SecretFiles.CA_KEY)));
     }
 
     /** Empty if the key belongs to no certificate of the bundle. */
@@ -80,7 +82,8 @@ final class CertificateAuthority {
                             .filter(name -> name.get(0).equals(DNS_NAME))
                             .map(name -> name.get(1))
                             .collect(Collectors.toSet());
-            // Without the key, a member's certificate serves as a client's until the CA is replaced.
+            // Without the key, a member's certificate serves as a client's until the CA is
+            // replaced.
             return key.isEmpty()
                     ? hosts.isEmpty() || names.equals(Set.copyOf(hosts))
                     : names.equals(Set.copyOf(hosts)) && !CertificateCheck.expiresSoon(issued, now);

@@ -1,18 +1,18 @@
 package io.matriarch.cli.generate;
 
-import io.matriarch.engine.config.dynamic.EffectiveConfig;
-import io.matriarch.engine.config.LocalConfig;
-import io.matriarch.engine.config.guc.PostgresParameters;
-import io.matriarch.engine.model.Role;
 import io.matriarch.cli.client.ConfiguredSessions;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.dynamic.ConfigText;
+import io.matriarch.engine.config.dynamic.EffectiveConfig;
+import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.config.load.ConfigCheck;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.plugin.DcsProviders;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -61,13 +61,26 @@ public final class ClusterCheck {
     }
 
     private static PlugIns plugIns(ClusterSpec cluster) {
-        return Declarations.stores().contains(cluster.dcs()) ? PlugIns.NONE : DcsProviders.find(ConfiguredSessions.home()).plugIns();
+        return Declarations.stores().contains(cluster.dcs())
+                ? PlugIns.NONE
+                : DcsProviders.find(ConfiguredSessions.home()).plugIns();
     }
 
     /** The parameters that a member with this file sets as the first primary. */
-    public static Map<String, String> firstParameters(ClusterSpec cluster, ConfigFile member, int major) {
-        LocalConfig local = ConfigLoader.load(Optional.empty(), ConfigLoader.inline(member.text()), false, plugIns(cluster)).config();
-        return PostgresParameters.forVersion(EffectiveConfig.atStartup(local, Map.of()).postgresql(), major, cluster.name(), Role.PRIMARY);
+    public static Map<String, String> firstParameters(
+            ClusterSpec cluster, ConfigFile member, int major) {
+        LocalConfig local =
+                ConfigLoader.load(
+                                Optional.empty(),
+                                ConfigLoader.inline(member.text()),
+                                false,
+                                plugIns(cluster))
+                        .config();
+        return PostgresParameters.forVersion(
+                EffectiveConfig.atStartup(local, Map.of()).postgresql(),
+                major,
+                cluster.name(),
+                Role.PRIMARY);
     }
 
     /** Throws if a problem has one of these grades, and otherwise reports all as warnings. */

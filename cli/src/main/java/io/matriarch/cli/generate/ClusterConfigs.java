@@ -60,10 +60,12 @@ public record ClusterConfigs(ClusterSpec cluster) {
 
     /** The operator's configuration, whose TLS files are in this directory. */
     public Map<String, Object> ofCtl(Path directory) {
-return ofCtl(directory.resolve(CA_CERTIFICATE).toString(), directory.resolve(CTL_PEM).toString());
-}
+        return ofCtl(
+                directory.resolve(CA_CERTIFICATE).toString(),
+                directory.resolve(CTL_PEM).toString());
+    }
 
-Map<String, Object> ofCtl(String ca, String pem) {
+    Map<String, Object> ofCtl(String ca, String pem) {
         Map<String, Object> ctl = ctl(ca, pem);
         if (cluster.settings().get("restapi") instanceof Map<?, ?> restapi) {
             ctl.put("authentication", restapi.get("authentication"));

@@ -1,11 +1,10 @@
 package io.matriarch.cli.generate;
 
-import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.config.value.EncodedText;
 import io.matriarch.engine.config.value.Problem;
 import io.matriarch.spi.ErrorText;
-import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +38,7 @@ public final class ClusterDirectory {
     static final String INSTALLER = "install.sh";
 
     private final Path directory;
-private final SecretFiles secrets;
+    private final SecretFiles secrets;
     private final Instant now;
     private final Instant expiry;
 
@@ -50,7 +48,7 @@ private final SecretFiles secrets;
     public ClusterDirectory(Path directory, Instant now, Duration validity) {
         this.directory = directory.toAbsolutePath().normalize();
         this.secrets = new SecretFiles(this.directory);
-this.now = now;
+        this.now = now;
         this.expiry = now.plus(validity).truncatedTo(ChronoUnit.SECONDS);
     }
 
@@ -75,8 +73,11 @@ this.now = now;
     public void create(ClusterSpec cluster) {
         checkAbsent();
         try {
-            Map<String, String> files = render(cluster, CaFiles.create(cluster.name(), now), Renewal.CERTIFICATES).changed();
-            SecretExtraction source = new SecretExtraction(ClusterSpecFile.text(cluster), new Passwords(Map.of()));
+            Map<String, String> files =
+                    render(cluster, CaFiles.create(cluster.name(), now), Renewal.CERTIFICATES)
+                            .changed();
+            SecretExtraction source =
+                    new SecretExtraction(ClusterSpecFile.text(cluster), new Passwords(Map.of()));
             files.put(ClusterSpecFile.NAME, source.text());
             files.put(Passwords.FILE, source.passwords().text());
             files.put(Revision.FILE, Revision.FIRST.text());
@@ -98,7 +99,7 @@ this.now = now;
         Map<String, String> all = new LinkedHashMap<>(files);
         all.put(SecretFiles.GITIGNORE, SecretFiles.IGNORED);
         PrivateFiles.create(directory, all);
-        secrets.linkPasswordFiles();
+        secrets.createLinks();
     }
 
     /**
@@ -109,7 +110,16 @@ this.now = now;
     public void recover(String source, String passwords, String ca, String keyPair) {
         checkAbsent();
         try {
-            create(Map.of(ClusterSpecFile.NAME, source, Passwords.FILE, passwords, SecretFiles.CA_BUNDLE, ca, SecretFiles.CTL_PEM, keyPair));
+            create(
+                    Map.of(
+                            ClusterSpecFile.NAME,
+                            source,
+                            Passwords.FILE,
+                            passwords,
+                            SecretFiles.CA_BUNDLE,
+                            ca,
+                            SecretFiles.CTL_PEM,
+                            keyPair));
         } catch (IOException e) {
             throw failure("create the cluster's files", e);
         }
@@ -127,7 +137,10 @@ this.now = now;
     /** A configuration of matriarchctl that needs no generated file, which a new checkout lacks. */
     public String ctlConfig(ClusterSpec cluster) {
         return ClusterConfigs.text(
-                new ClusterConfigs(cluster).ofCtl(secrets.find(SecretFiles.CA_BUNDLE).toString(), secrets.find(SecretFiles.CTL_PEM).toString()));
+                new ClusterConfigs(cluster)
+                        .ofCtl(
+                                secrets.find(SecretFiles.CA_BUNDLE).toString(),
+                                secrets.find(SecretFiles.CTL_PEM).toString()));
     }
 
     /**
@@ -204,7 +217,7 @@ this.now = now;
 
     /** The text that {@link #record} has written, if the file exists. */
     public Optional<String> recorded(String name) {
-Path file = secrets.find(name);
+        Path file = secrets.find(name);
         try {
             return Files.exists(file)
                     ? Optional.of(EncodedText.readLimited(file))
@@ -254,7 +267,9 @@ Path file = secrets.find(name);
                             }
                         });
         // Last, so that the node counts as added only when all its files exist.
-        files.put(ClusterSpecFile.NAME, ClusterSpecFile.textWith(directory.resolve(ClusterSpecFile.NAME), node));
+        files.put(
+                ClusterSpecFile.NAME,
+                ClusterSpecFile.textWith(directory.resolve(ClusterSpecFile.NAME), node));
         write(files);
         return kept;
     }
@@ -282,7 +297,7 @@ Path file = secrets.find(name);
     private void write(Map<String, String> files) {
         try {
             PrivateFiles.write(directory, files);
-secrets.linkPasswordFiles();
+            secrets.createLinks();
         } catch (IOException e) {
             throw failure("write the files", e);
         }
@@ -310,7 +325,9 @@ secrets.linkPasswordFiles();
         ca.changes().forEach(change -> files.put(change.getKey(), change.getValue()));
         files.put(CTL_CONFIG, ConfigFile.generate(configs.ofCtl(directory)));
         files.put("prometheus.yml", ConfigFile.generate(configs.ofPrometheus()));
-        files.put(SecretFiles.CTL_PEM, certificate(ca, renew, SecretFiles.CTL_PEM, "matriarchctl", List.of()));
+        files.put(
+                SecretFiles.CTL_PEM,
+                certificate(ca, renew, SecretFiles.CTL_PEM, "matriarchctl", List.of()));
         files.put(ClusterConfigs.CTL_PEM, files.get(SecretFiles.CTL_PEM));
         files.put(ClusterConfigs.CA_CERTIFICATE, CertificateAuthority.pem(ca.trusted()));
         for (ClusterNode node : cluster.nodes()) {
@@ -326,13 +343,12 @@ secrets.linkPasswordFiles();
             files.put(ClusterFiles.path(node, INSTALLER), installer(cluster, node));
         }
         for (Section section : cluster.sections()) {
-            files.putAll(
-                    section.files(new Section.Inputs(cluster, secrets, now, expiry, renewal)));
+            files.putAll(section.files(new Section.Inputs(cluster, secrets, now, expiry, renewal)));
         }
         Map<String, String> current = new HashMap<>();
         for (String name : files.keySet()) {
             if (Files.exists(secrets.find(name))) {
-current.put(name, EncodedText.readLimited(secrets.find(name)));
+                current.put(name, EncodedText.readLimited(secrets.find(name)));
             }
         }
         Renewal step =
@@ -359,7 +375,6 @@ current.put(name, EncodedText.readLimited(secrets.find(name)));
         String mounts =
                 SystemdUnit.mounts(new ClusterConfigs(cluster).ofNode(node, cluster.configDir()));
         return Scripts.read(ClusterDirectory.class, INSTALLER)
-                
                 .replace("@TARGET@", cluster.configDir().toString())
                 .replace("@ROLE@", node.witness() ? "witness" : "member")
                 .replace("@MOUNTS@", mounts.replace("'", "'\\''"));

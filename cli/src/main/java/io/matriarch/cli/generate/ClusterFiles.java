@@ -1,11 +1,11 @@
 package io.matriarch.cli.generate;
 
-import java.util.stream.Collectors;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The files that follow from {@code cluster.yml} and the CA, in memory.

@@ -108,7 +108,14 @@ public record ClusterSpec(
 
     /** Changes the common settings, in which null removes one. */
     public ClusterSpec patched(Map<String, Object> changes) {
-        return new ClusterSpec(name, nodes, clientHosts, configDir, dcs, DynamicConfig.patch(settings, changes), sections);
+        return new ClusterSpec(
+                name,
+                nodes,
+                clientHosts,
+                configDir,
+                dcs,
+                DynamicConfig.patch(settings, changes),
+                sections);
     }
 
     /** Replaces the sections, and checks them. */

@@ -25,8 +25,10 @@ final class ClusterSpecFile {
                             BackupSection::read,
                             "databases",
                             Databases::read,
-                            "ssh", SshOptions::read,
-Takeover.KEY, Takeover::read,
+                            "ssh",
+                            SshOptions::read,
+                            Takeover.KEY,
+                            Takeover::read,
                             VirtualIp.KEY,
                             VirtualIp::read));
 
@@ -60,7 +62,10 @@ Takeover.KEY, Takeover::read,
     static ClusterSpec read(Path path, Set<Problem.Grade> refused, Consumer<String> warnings) {
         SettingsFile file = SettingsFile.read(path, warnings, ClusterSpecFile::isEssential);
         ClusterSpecFile reader = new ClusterSpecFile(file.places());
-        ClusterSpec cluster = reader.cluster(Passwords.read(path.toAbsolutePath().getParent(), warnings).resolve(file.values(), path));
+        ClusterSpec cluster =
+                reader.cluster(
+                        Passwords.read(path.toAbsolutePath().getParent(), warnings)
+                                .resolve(file.values(), path));
         List<Problem> ofSettings = ClusterCheck.problems(cluster, reader::placeOfSetting);
         reader.problems.addAll(
                 MisplacedKeys.withHints(ofSettings, cluster, reader::placeOfSetting));
@@ -70,7 +75,8 @@ Takeover.KEY, Takeover::read,
 
     /** The document of a file that was read before, with its secrets. */
     static Map<String, Object> values(Path path) {
-        return Passwords.read(path.getParent(), _ -> {}).resolve(SettingsFile.read(path, _ -> {}).values(), path);
+        return Passwords.read(path.getParent(), _ -> {})
+                .resolve(SettingsFile.read(path, _ -> {}).values(), path);
     }
 
     /** The text of a file that was read before, with one more node. Its references stay. */

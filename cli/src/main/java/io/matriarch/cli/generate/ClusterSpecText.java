@@ -23,7 +23,8 @@ final class ClusterSpecText {
             # A member can also have site, witness, postgres_port, rest_port, raft_port and its own settings.
             """;
 
-    private static final String TAKEOVER = "\n# The first run makes this member's existing server the primary.\n";
+    private static final String TAKEOVER =
+            "\n# The first run makes this member's existing server the primary.\n";
     private static final String SETTINGS =
             """
 

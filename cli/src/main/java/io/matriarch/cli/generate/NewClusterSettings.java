@@ -85,7 +85,7 @@ public final class NewClusterSettings {
         return Optional.ofNullable(value);
     }
 
-    private static Map<String, Object> nested(String path, Object value) {
+    static Map<String, Object> nested(String path, Object value) {
         String[] parts = path.split("\\.", 2);
         return Collections.singletonMap(
                 parts[0], parts.length == 1 ? value : nested(parts[1], value));

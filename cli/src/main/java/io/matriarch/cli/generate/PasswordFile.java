@@ -17,11 +17,11 @@ public final class PasswordFile {
     /** Its name in the cluster's directory. */
     public static String name(String owner) {
         return SecretFiles.PREFIX + linkName(owner);
-}
+    }
 
-/** The name of the link to it, beside {@code cluster.yml}. */
-public static String linkName(String owner) {
-return URLEncoder.encode(owner, StandardCharsets.UTF_8) + ".pgpass";
+    /** The name of the link to it, beside {@code cluster.yml}. */
+    public static String linkName(String owner) {
+        return URLEncoder.encode(owner, StandardCharsets.UTF_8) + ".pgpass";
     }
 
     static String text(String owner, String password) {

@@ -1,17 +1,18 @@
 package io.matriarch.cli.generate;
 
-import java.util.function.Consumer;
 import io.matriarch.cli.terminal.CtlError;
-import java.nio.file.Files;
+import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.codec.Json;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.util.TreeMap;
-import io.matriarch.cli.terminal.YamlText;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * The file with the values for which {@code cluster.yml} has {@code secret(NAME)}.
  *
@@ -21,7 +22,8 @@ public record Passwords(Map<String, String> values) {
     public static final String FILE = SecretFiles.PREFIX + "passwords.yml";
     static final Pattern REFERENCE = Pattern.compile("secret\\(([\\w.-]+)\\)");
 
-    private static final String HEADER = "# The value of each secret(NAME) in cluster.yml. After an edit, run \"matriarchctl apply\".\n";
+    private static final String HEADER =
+            "# The value of each secret(NAME) in cluster.yml. After an edit, run \"matriarchctl apply\".\n";
 
     /** None if the file does not exist. */
     static Passwords read(Path directory, Consumer<String> warnings) {
@@ -33,7 +35,9 @@ public record Passwords(Map<String, String> values) {
                     .forEach(
                             (name, value) -> {
                                 if (!(value instanceof String text)) {
-                                    throw new CtlError("Could not read %s: \"%s\" must be text; put its value in quotes".formatted(file, name));
+                                    throw new CtlError(
+                                            "Could not read %s: \"%s\" must be text; put its value in quotes"
+                                                    .formatted(file, name));
                                 }
                                 values.put(name, text);
                             });
@@ -57,7 +61,10 @@ public record Passwords(Map<String, String> values) {
         return switch (value) {
             case Map<?, ?> map -> resolve(Json.keyed(map), file);
             case List<?> items -> items.stream().map(item -> resolveValue(item, file)).toList();
-            case String text -> REFERENCE.matcher(text).replaceAll(it -> Matcher.quoteReplacement(value(it.group(1), file)));
+            case String text ->
+                    REFERENCE
+                            .matcher(text)
+                            .replaceAll(it -> Matcher.quoteReplacement(value(it.group(1), file)));
             case null, default -> value;
         };
     }
@@ -67,8 +74,10 @@ public record Passwords(Map<String, String> values) {
             Path own = file.resolveSibling(FILE);
             throw new CtlError(
                     Files.exists(own)
-                            ? "%s has secret(%s), but %s has no \"%2$s\"; add it, or get the newest copy of that directory".formatted(file, name, own)
-                            : "%s needs %s, which does not exist; git ignores that directory, so copy it here".formatted(file, own));
+                            ? "%s has secret(%s), but %s has no \"%2$s\"; add it, or get the newest copy of that directory"
+                                    .formatted(file, name, own)
+                            : "%s needs %s, which does not exist; git ignores that directory, so copy it here"
+                                    .formatted(file, own));
         }
         return values.get(name);
     }

@@ -22,7 +22,7 @@ final class PrivateFiles {
         for (Map.Entry<String, String> entry : files.entrySet()) {
             Path file = directory.resolve(entry.getKey());
             if (!Files.isDirectory(file.getParent())) {
-Files.createDirectories(
+                Files.createDirectories(
                         file.getParent(),
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rwx------")));

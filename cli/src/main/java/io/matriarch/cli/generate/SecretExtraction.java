@@ -1,23 +1,31 @@
 package io.matriarch.cli.generate;
 
-import io.matriarch.engine.config.dynamic.ConfigText;
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.dynamic.ConfigText;
+import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
-import org.yaml.snakeyaml.nodes.MappingNode;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
 import java.util.regex.Pattern;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeId;
+import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
-import java.io.StringReader;
-import java.util.TreeMap;
-/** Replaces the secrets in the text of a {@code cluster.yml} with references. The comments stay. Pure. */
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/**
+ * Replaces the secrets in the text of a {@code cluster.yml} with references. The comments stay.
+ * Pure.
+ */
 final class SecretExtraction {
     /** In an access rule, a connection string or a command. A shell variable is no secret. */
     private static final Pattern OPTION =
-            Pattern.compile("(?i)(\\w*(?:passwd|password|secrets?|token|access_key))=(?![\"']?\\$|secret\\()(\"[^\"]*\"|'[^']*'|[^\\s&\"']+)");
+            Pattern.compile(
+                    "(?i)(\\w*(?:passwd|password|secrets?|token|access_key))=(?![\"']?\\$|secret\\()(\"[^\"]*\"|'[^']*'|[^\\s&\"']+)");
 
     private final String original;
     private final Map<String, String> passwords;
@@ -53,7 +61,13 @@ final class SecretExtraction {
             String anchor = it.node().getAnchor() == null ? "" : "&" + it.node().getAnchor() + " ";
             // A block scalar ends after its last line break.
             int length = original.substring(start, end).stripTrailing().length();
-            text.replace(start, start + length, anchor + (Passwords.REFERENCE.matcher(it.value()).matches() ? it.value() : Json.compact(it.value())));
+            text.replace(
+                    start,
+                    start + length,
+                    anchor
+                            + (Passwords.REFERENCE.matcher(it.value()).matches()
+                                    ? it.value()
+                                    : Json.compact(it.value())));
         }
         return text.toString();
     }
@@ -63,7 +77,9 @@ final class SecretExtraction {
             case MappingNode mapping -> {
                 for (NodeTuple entry : mapping.getValue()) {
                     if (entry.getKeyNode() instanceof ScalarNode key) {
-                        visit((path.isEmpty() ? "" : path + ".") + key.getValue(), entry.getValueNode());
+                        visit(
+                                (path.isEmpty() ? "" : path + ".") + key.getValue(),
+                                entry.getValueNode());
                     }
                 }
             }
@@ -71,7 +87,8 @@ final class SecretExtraction {
             case ScalarNode scalar -> {
                 String value = withReferences(path, scalar);
                 if (!value.equals(scalar.getValue())) {
-                    replacements.put(scalar.getStartMark().getIndex(), new Replacement(scalar, path, value));
+                    replacements.put(
+                            scalar.getStartMark().getIndex(), new Replacement(scalar, path, value));
                 }
             }
             case null, default -> {}
@@ -80,20 +97,46 @@ final class SecretExtraction {
 
     private String withReferences(String path, ScalarNode scalar) {
         String value = scalar.getValue();
-        if (value.isEmpty() || scalar.isPlain() && value.matches("~|null|Null|NULL") || Passwords.REFERENCE.matcher(value).find()) {
+        if (value.isEmpty()
+                || scalar.isPlain() && value.matches("~|null|Null|NULL")
+                || Passwords.REFERENCE.matcher(value).find()) {
             return value;
         }
         if (!SettingsFile.isSecret(path) && OPTION.matcher(value).find()) {
-            return OPTION.matcher(value).replaceAll(it -> Matcher.quoteReplacement(it.group(1) + "=" + reference(it.group(1), it.group(2))));
+            return OPTION.matcher(value)
+                    .replaceAll(
+                            it ->
+                                    Matcher.quoteReplacement(
+                                            it.group(1)
+                                                    + "="
+                                                    + reference(it.group(1), it.group(2))));
         }
-        boolean masked = !value.equals(ConfigText.shown(Map.of(path, value)).get(path));
-        return SettingsFile.isSecret(path) || masked ? reference(nameOf(path), value) : value;
+        return SettingsFile.isSecret(path) || isMasked(path, scalar)
+                ? reference(nameOf(path), value)
+                : value;
+    }
+
+    /** Whether the daemon hides this text, or a part of it, when it prints its configuration. */
+    private static boolean isMasked(String path, ScalarNode scalar) {
+        String setting = path.replaceFirst("^(members\\.)?settings\\.", "");
+        Object shown =
+                ConfigText.flat(
+                                ConfigText.shown(
+                                        NewClusterSettings.nested(setting, scalar.getValue())))
+                        .get(setting);
+        return !scalar.getValue().equals(shown)
+                && (!scalar.isPlain()
+                        || new Resolver()
+                                .resolve(NodeId.scalar, scalar.getValue(), true)
+                                .equals(Tag.STR));
     }
 
     /** Such as {@code superuser_password}. */
     private static String nameOf(String path) {
         List<String> keys = List.of(path.replace(".authentication.", ".").split("\\.")).reversed();
-        return keys.size() > 1 && keys.getFirst().equals("password") ? keys.get(1) + "_password" : keys.getFirst();
+        return keys.size() > 1 && keys.getFirst().equals("password")
+                ? keys.get(1) + "_password"
+                : keys.getFirst();
     }
 
     private String reference(String wanted, String value) {

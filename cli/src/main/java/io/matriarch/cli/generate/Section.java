@@ -1,7 +1,6 @@
 package io.matriarch.cli.generate;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
@@ -17,7 +16,11 @@ public interface Section {
      * @param expiry of a certificate that is issued now
      */
     record Inputs(
-            ClusterSpec cluster, SecretFiles directory, Instant now, Instant expiry, Renewal renewal) {}
+            ClusterSpec cluster,
+            SecretFiles directory,
+            Instant now,
+            Instant expiry,
+            Renewal renewal) {}
 
     /** Its key and value in {@code cluster.yml}. */
     Map<String, Object> document();

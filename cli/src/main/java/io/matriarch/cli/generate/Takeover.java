@@ -1,6 +1,7 @@
 package io.matriarch.cli.generate;
 
 import java.util.Map;
+
 /**
  * The key {@code take_over} of {@code cluster.yml}. It counts only until the cluster exists.
  *

@@ -2,14 +2,15 @@ package io.matriarch.cli.maintenance;
 
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
-import java.util.List;
-import io.matriarch.engine.model.LoginRejection;
-import io.matriarch.engine.model.Member;
 import io.matriarch.engine.client.MemberApi;
 import io.matriarch.engine.client.NoResponseException;
-import java.util.Optional;
 import io.matriarch.engine.client.RestResponse;
+import io.matriarch.engine.model.LoginRejection;
+import io.matriarch.engine.model.Member;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+
 /** What must hold before the members are restarted in turn. */
 record RestartChecks(CtlSession session) {
     /** A restarted server must start, and must be able to replicate again. */

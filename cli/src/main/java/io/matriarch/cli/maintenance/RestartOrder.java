@@ -75,7 +75,8 @@ final class RestartOrder {
             return;
         }
         if (!addSwitchover(plan)) {
-            restartLeader(plan, replicas.isEmpty() ? "there is no replica" : "no replica can take over");
+            restartLeader(
+                    plan, replicas.isEmpty() ? "there is no replica" : "no replica can take over");
             return;
         }
         restart(

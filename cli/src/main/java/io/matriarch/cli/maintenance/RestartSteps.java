@@ -109,8 +109,7 @@ final class RestartSteps {
         return await(context, health -> health.behind(position));
     }
 
-    ClusterHealth await(
-            RunContext context, Function<ClusterHealth, Optional<String>> obstacle)
+    ClusterHealth await(RunContext context, Function<ClusterHealth, Optional<String>> obstacle)
             throws InterruptedException {
         AtomicReference<ClusterHealth> last = new AtomicReference<>();
         context.await(

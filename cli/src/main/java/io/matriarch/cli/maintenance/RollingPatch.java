@@ -1,18 +1,22 @@
 package io.matriarch.cli.maintenance;
 
 import io.matriarch.cli.client.ClusterPicture;
-import io.matriarch.engine.model.ClusterView;
-import java.util.function.Consumer;
 import io.matriarch.cli.client.CtlSession;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.plugin.RaftAdministration;
 import java.time.Duration;
 import java.util.List;
-import io.matriarch.engine.model.MaintenanceRun;
 import java.util.Map;
 import java.util.Optional;
-import io.matriarch.engine.plugin.RaftAdministration;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-/** Patches one host at a time: the witnesses, the replicas, and after one switchover the former leader. */
+
+/**
+ * Patches one host at a time: the witnesses, the replicas, and after one switchover the former
+ * leader.
+ */
 public record RollingPatch(CtlSession session, Hosts hosts, Duration timeout) implements Procedure {
     /** The hosts of the cluster, by the names of their nodes. */
     public interface Hosts {
@@ -62,11 +66,14 @@ public record RollingPatch(CtlSession session, Hosts hosts, Duration timeout) im
         RestartSteps steps = new RestartSteps(session.api(), members, timeout);
         RestartOrder order = new RestartOrder(picture, health, members, steps);
         String leader = picture.view().leader().orElseThrow();
-        Stream.concat(hosts.witnesses().keySet().stream(), order.selectedReplicas().stream()).forEach(node -> addStep(plan, steps, node, false));
+        Stream.concat(hosts.witnesses().keySet().stream(), order.selectedReplicas().stream())
+                .forEach(node -> addStep(plan, steps, node, false));
         boolean done = earlier.filter(run -> run.isDone(id(leader))).isPresent();
         boolean inPlace = !done && !order.addSwitchover(plan);
         if (inPlace) {
-            plan.note("no replica can take over from %s, so writes fail until it is back".formatted(leader));
+            plan.note(
+                    "no replica can take over from %s, so writes fail until it is back"
+                            .formatted(leader));
         }
         addStep(plan, steps, leader, inPlace);
         return plan.step("verify", "check that all members are healthy", steps::verify);
@@ -81,17 +88,26 @@ public record RollingPatch(CtlSession session, Hosts hosts, Duration timeout) im
         if (plan.hasObstacles()) {
             return;
         }
-        Stream.concat(hosts.witnesses().values().stream(), hosts.members().stream()).flatMap(node -> stop.lacksSpare(node).stream()).forEach(plan::obstacle);
+        Stream.concat(hosts.witnesses().values().stream(), hosts.members().stream())
+                .flatMap(node -> stop.lacksSpare(node).stream())
+                .forEach(plan::obstacle);
         health.statuses()
                 .forEach(
                         (name, status) -> {
                             if (!hosts.members().contains(name)) {
-                                plan.obstacle(name + " is not in cluster.yml; get the newest version of that file, or run apply first");
+                                plan.obstacle(
+                                        name
+                                                + " is not in cluster.yml; get the newest version of that file, or run apply first");
                             } else if (!status.loweredLimits().isEmpty()) {
-                                plan.obstacle("a lower %s is pending on %s; run a rolling restart first".formatted(String.join(", ", status.loweredLimits()), name));
+                                plan.obstacle(
+                                        "a lower %s is pending on %s; run a rolling restart first"
+                                                .formatted(
+                                                        String.join(", ", status.loweredLimits()),
+                                                        name));
                             }
                         });
-        checks.checkRestarts(plan, List.copyOf(picture.view().members().values()), health.statuses().keySet());
+        checks.checkRestarts(
+                plan, List.copyOf(picture.view().members().values()), health.statuses().keySet());
     }
 
     private void addStep(Plan plan, RestartSteps steps, String node, boolean asLeader) {
@@ -108,15 +124,21 @@ public record RollingPatch(CtlSession session, Hosts hosts, Duration timeout) im
                 });
     }
 
-    private void awaitTurn(RunContext context, RestartSteps steps, String node, boolean asLeader) throws InterruptedException {
+    private void awaitTurn(RunContext context, RestartSteps steps, String node, boolean asLeader)
+            throws InterruptedException {
         ClusterView view = awaitAll(context, steps).view();
         if (view.isLeader(node) != asLeader) {
             throw RestartSteps.leaderChanged(view);
         }
     }
 
-    private ClusterHealth awaitAll(RunContext context, RestartSteps steps) throws InterruptedException {
-        steps.await(context, health -> new StopCheck(health, hosts.voters()).unhealthyVoters(_ -> true).stream().findFirst());
+    private ClusterHealth awaitAll(RunContext context, RestartSteps steps)
+            throws InterruptedException {
+        steps.await(
+                context,
+                health ->
+                        new StopCheck(health, hosts.voters())
+                                .unhealthyVoters(_ -> true).stream().findFirst());
         return steps.awaitHealthy(context);
     }
 }

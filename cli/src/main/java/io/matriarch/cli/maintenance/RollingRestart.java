@@ -3,11 +3,7 @@ package io.matriarch.cli.maintenance;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.Surroundings;
-import io.matriarch.engine.client.MemberApi;
-import io.matriarch.engine.client.NoResponseException;
-import io.matriarch.engine.client.RestResponse;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
@@ -72,7 +68,7 @@ public final class RollingRestart implements Procedure {
                         ? Json.keyed(map)
                         : select(health);
         RestartChecks checks = new RestartChecks(session);
-checks.checkCluster(plan, picture, health, toReplace.keySet());
+        checks.checkCluster(plan, picture, health, toReplace.keySet());
         if (plan.hasObstacles()) {
             return plan;
         }

@@ -33,7 +33,7 @@ class BackupPlannerTest {
     private static final String S3 =
             "{s3: {endpoint: s3.test, bucket: b, access_key: a, secret_key: s}%s}";
 
-    /** What backup.sh reports, by the host's address. */
+    /** What the agent reports, by the host's address. */
     private final Map<String, Map<String, String>> found = new TreeMap<>();
 
     private ModelCluster cluster;

@@ -34,7 +34,7 @@ class DatabasePlannerTest {
             ours current  | none     | yes  | no    | Create                  | ''
             ours current  | owned    | yes  | no    | ''                      | ''
             ours stale    | owned    | yes  | no    | ''                      | or use --reset-password
-            ours stale    | owned    | yes  | reset | SetPassword             | the password in app.pgpass
+            ours stale    | owned    | yes  | reset | SetPassword             | the password in secrets/app.pgpass
             ours current  | owned    | yes  | reset | ''                      | ''
             ours stale    | owned    | no   | reset | refused                 | app.pgpass is missing
             other stale   | owned    | yes  | reset | refused                 | use ALTER ROLE

@@ -1,7 +1,5 @@
 package io.matriarch.cli.apply;
 
-import io.matriarch.engine.host.Fact;
-import io.matriarch.engine.host.HostProtocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cli.generate.ClusterDirectory;
@@ -16,6 +14,8 @@ import io.matriarch.engine.api.SnapshotDocument;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.HostProtocol;
 import io.matriarch.engine.model.ClusterView;
 import java.io.IOException;
 import java.nio.file.Files;

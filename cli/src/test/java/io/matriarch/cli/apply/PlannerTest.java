@@ -1,13 +1,13 @@
 package io.matriarch.cli.apply;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.generate.Revision;
 import io.matriarch.engine.model.ClusterView;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.matriarch.cli.generate.Databases;
 import io.matriarch.cli.generate.Databases.Database;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.generate.Revision;
+import io.matriarch.cli.generate.SecretFiles;
 import io.matriarch.cli.generate.VirtualIp;
 import io.matriarch.engine.tls.CertificateCheck;
 import java.io.IOException;
@@ -89,6 +90,21 @@ class ReleaseAppliedClusterTest {
         assertThat(files.edits()).isEmpty();
         assertThat(files.changed().keySet()).allMatch(name -> name.matches(".*\\.(yml|sh)"));
         assertThat(files.passwordOf("shop admin")).isEqualTo(password);
+    }
+
+    @Test
+    void movesToTheNewLayoutWithoutChangingTheCluster() throws Exception {
+        new SecretFiles(directory).protect(spec, _ -> {}, Assertions::fail);
+        ClusterFiles moved = cluster.render(cluster.read(true, Assertions::fail), Renewal.NONE);
+        cluster.update(moved);
+
+        assertThat(moved.contents()).isEqualTo(files.contents());
+        assertThat(directory.resolve("shop+admin.pgpass")).content().contains(password);
+        assertThat(directory.resolve("ca.key")).doesNotExist();
+        assertThat(cluster.source())
+                .doesNotContain(cluster.passwords().values().values().toArray(String[]::new));
+        assertThat(Checkout.git(directory, "init -q . && git add . && git ls-files").lines())
+                .containsExactly(".gitignore", "cluster.yml");
     }
 
     @Test

@@ -30,9 +30,7 @@ class VirtualIpPlannerTest {
         cluster = new ModelCluster(directory.resolve("demo"), SAME);
         cluster.sections = List.of(VirtualIp.of(ADDRESS));
         for (String host : cluster.hosts.keySet()) {
-            hosts.put(
-                    host,
-                    new HashMap<>(Map.of("routes", "10.0.0.0/24 dev eth0")));
+            hosts.put(host, new HashMap<>(Map.of("routes", "10.0.0.0/24 dev eth0")));
         }
     }
 

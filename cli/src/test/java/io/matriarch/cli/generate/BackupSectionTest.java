@@ -125,7 +125,9 @@ class BackupSectionTest {
         directory.create(cluster);
         assertThatThrownBy(
                         () ->
-                                Pem.certificates(scratch.resolve("demo/backup-tls/repository.pem"))
+                                Pem.certificates(
+                                                scratch.resolve(
+                                                        "demo/secrets/backup-tls/repository.pem"))
                                         .get(0)
                                         .verify(
                                                 Pem.certificates(scratch.resolve("demo/ca.crt"))
@@ -134,16 +136,16 @@ class BackupSectionTest {
                 .isInstanceOf(GeneralSecurityException.class);
         assertThat(directory.render(cluster, Renewal.SWITCH_CA).changed()).isEmpty();
         assertThat(directory.render(cluster, Renewal.CERTIFICATES).changed())
-                .containsKey("backup-tls/member-a.pem")
-                .doesNotContainKey("backup-tls/ca.pem");
+                .containsKey("secrets/backup-tls/member-a.pem")
+                .doesNotContainKey("secrets/backup-tls/ca.pem");
 
         directory.update(directory.render(cluster, Renewal.ADD_CA));
         ClusterFiles switched = directory.render(cluster, Renewal.SWITCH_CA);
         assertThat(switched.changed())
                 .containsKeys(
-                        "backup-tls/ca.pem",
-                        "backup-tls/repository.pem",
-                        "backup-tls/member-a.pem");
+                        "secrets/backup-tls/ca.pem",
+                        "secrets/backup-tls/repository.pem",
+                        "secrets/backup-tls/member-a.pem");
         assertThat(BackupCertificates.ca(switched))
                 .contains("END CERTIFICATE")
                 .doesNotContain("KEY");

@@ -103,7 +103,7 @@ class ClusterSpecTextTest {
                                 .filter(
                                         key ->
                                                 !key.matches(
-                                                        "cluster|dcs|config_dir|members|client_hosts|settings"))
+                                                        "cluster|dcs|config_dir|members|client_hosts|settings|take_over"))
                                 .toList());
     }
 

@@ -19,7 +19,7 @@ class ReleaseCaReplacementTest {
         Files.copy(sample.resolve("new-ca/ca.crt"), directory.resolve("ca.crt"));
         Files.copy(sample.resolve("new-ca/ca-next.key"), directory.resolve("ca-next.key"));
 
-        CaFiles begun = CaFiles.read(directory);
+        CaFiles begun = CaFiles.read(new SecretFiles(directory));
         CaFiles switched = begun.after(Renewal.SWITCH_CA, "throwaway", Instant.EPOCH);
 
         assertThat(begun.trusted())

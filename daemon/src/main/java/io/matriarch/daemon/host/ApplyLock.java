@@ -1,15 +1,16 @@
 package io.matriarch.daemon.host;
 
-import java.nio.channels.FileLock;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.Optional;
-import java.nio.file.Path;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * The two locks in a host's file {@code .apply-lock}. One keeps other runs out. The other one makes
  * the next run wait for the last call of a killed run. The kernel releases both with the process.
@@ -85,7 +86,8 @@ final class ApplyLock {
             FileLock call;
             while ((call = file.tryLock(CALL, 1, false)) == null) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new IOException("another matriarchctl apply is still changing " + directory);
+                    throw new IOException(
+                            "another matriarchctl apply is still changing " + directory);
                 }
                 Program.sleep(POLL);
             }

@@ -1,10 +1,11 @@
 package io.matriarch.daemon.host;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.stream.Stream;
+
 /** Where a host has the backup files and units of one cluster. */
 record BackupLayout(Path configDir, String cluster) {
     Path directory() {
@@ -30,16 +31,33 @@ record BackupLayout(Path configDir, String cluster) {
 
     FileSet files() {
         Stream<Path> units =
-                Stream.of("backup.timer", "backup.service", "restore-test.timer", "restore-test.service", "pgbackrest.service")
+                Stream.of(
+                                "backup.timer",
+                                "backup.service",
+                                "restore-test.timer",
+                                "restore-test.service",
+                                "pgbackrest.service")
                         .map(suffix -> Unit.DIRECTORY.resolve(unit(suffix).name()));
         Stream<Path> others =
-                Stream.of("pgbackrest.conf", "matriarchctl.yml", "cluster-ca.crt", "tls-ca.crt", "tls.pem").map(directory()::resolve);
-        return new FileSet(directory(), Stream.concat(units, others).toList(), Optional.of(BackupProgram.USER), server());
+                Stream.of(
+                                "pgbackrest.conf",
+                                "matriarchctl.yml",
+                                "cluster-ca.crt",
+                                "tls-ca.crt",
+                                "tls.pem")
+                        .map(directory()::resolve);
+        return new FileSet(
+                directory(),
+                Stream.concat(units, others).toList(),
+                Optional.of(BackupProgram.USER),
+                server());
     }
 
     /** The files of the installed timers. */
     List<Path> timers() {
-        return files().present().stream().filter(file -> file.toString().endsWith(".timer")).toList();
+        return files().present().stream()
+                .filter(file -> file.toString().endsWith(".timer"))
+                .toList();
     }
 
     /** The location of the repository in the installed file; empty text if there is none. */
@@ -53,6 +71,7 @@ record BackupLayout(Path configDir, String cluster) {
 
     /** pgBackRest with a configuration that is not installed. */
     BackupProgram trying(String config, Scratch scratch) throws IOException {
-        return new BackupProgram(scratch.share("pgbackrest.conf", config, BackupProgram.USER), cluster);
+        return new BackupProgram(
+                scratch.share("pgbackrest.conf", config, BackupProgram.USER), cluster);
     }
 }

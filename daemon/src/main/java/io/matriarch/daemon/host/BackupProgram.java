@@ -1,13 +1,14 @@
 package io.matriarch.daemon.host;
 
-import java.time.Duration;
 import io.matriarch.engine.host.Fact;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
 import io.matriarch.postgres.os.ProcFs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+
 /** pgBackRest with one configuration file and stanza. */
 record BackupProgram(Path config, String stanza) {
     static final String USER = "postgres";
@@ -16,7 +17,12 @@ record BackupProgram(Path config, String stanza) {
     static final Duration SHORT = Duration.ofSeconds(30);
 
     Program command(String... arguments) {
-        return Program.of("pgbackrest", "--config=" + config, "--stanza=" + stanza, "--log-level-console=off", "--log-level-stderr=warn")
+        return Program.of(
+                        "pgbackrest",
+                        "--config=" + config,
+                        "--stanza=" + stanza,
+                        "--log-level-console=off",
+                        "--log-level-stderr=warn")
                 .with(List.of(arguments))
                 .as(USER);
     }
@@ -27,8 +33,14 @@ record BackupProgram(Path config, String stanza) {
 
     boolean isBackupRunning() {
         return ProcFs.all().stream()
-                .map(pid -> List.of(ProcFs.optionalText(ProcFs.of(pid, "cmdline")).orElse("").split("\0")))
-                .anyMatch(words -> words.contains("--config=" + config) && words.contains("backup"));
+                .map(
+                        pid ->
+                                List.of(
+                                        ProcFs.optionalText(ProcFs.of(pid, "cmdline"))
+                                                .orElse("")
+                                                .split("\0")))
+                .anyMatch(
+                        words -> words.contains("--config=" + config) && words.contains("backup"));
     }
 
     void reportListing(Report report) throws IOException {
@@ -36,7 +48,9 @@ record BackupProgram(Path config, String stanza) {
         // With this code, the JSON says why the repository could not be read.
         Program.Result directories =
                 info.ok() && !info.output().contains("\"code\":99")
-                        ? command("--io-timeout=10", "repo-ls", "backup/" + stanza).within(SHORT).run()
+                        ? command("--io-timeout=10", "repo-ls", "backup/" + stanza)
+                                .within(SHORT)
+                                .run()
                         : new Program.Result(info.code(), "", info.errors());
         if (directories.ok()) {
             report.add(Fact.INFO, info.output());
@@ -46,7 +60,10 @@ record BackupProgram(Path config, String stanza) {
         }
     }
 
-    /** Each command fails directly after it has checked its options, because it cannot create its lock. */
+    /**
+     * Each command fails directly after it has checked its options, because it cannot create its
+     * lock.
+     */
     Set<String> rejectedOptions() throws IOException {
         Set<String> rejected = new TreeSet<>();
         for (String name : List.of("archive-push", "archive-get", "backup")) {
@@ -54,7 +71,8 @@ record BackupProgram(Path config, String stanza) {
             String log = result.output() + result.errors();
             TextFiles.find("WARN: configuration file contains (.*option.*)", log)
                     .forEach(text -> rejected.add("pgBackRest reports an " + text));
-            TextFiles.find("ERROR: \\[03[12]]: (.*\\S)", log).forEach(text -> rejected.add("pgBackRest rejects an option: " + text));
+            TextFiles.find("ERROR: \\[03[12]]: (.*\\S)", log)
+                    .forEach(text -> rejected.add("pgBackRest rejects an option: " + text));
         }
         return rejected;
     }

@@ -1,18 +1,20 @@
 package io.matriarch.daemon.host;
 
 import io.matriarch.engine.host.Fact;
-import io.matriarch.postgres.os.FileTrees;
-import java.nio.file.Files;
 import io.matriarch.engine.host.HostProtocol;
+import io.matriarch.postgres.os.FileTrees;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
+
 /**
  * The files and systemd units of one feature.
  *
- * @param directory has the files that are not units, and the checksums of all as they were installed
+ * @param directory has the files that are not units, and the checksums of all as they were
+ *     installed
  * @param paths each file that the set can have
  * @param group may read the files in that directory; empty if anyone may
  * @param service is restarted after an installation, if the set has it
@@ -29,7 +31,10 @@ record FileSet(Path directory, List<Path> paths, Optional<String> group, Unit se
     private String checksums() throws IOException {
         StringBuilder text = new StringBuilder();
         for (Path file : present()) {
-            text.append(HostProtocol.checksum(Files.readAllBytes(file))).append("  ").append(file).append('\n');
+            text.append(HostProtocol.checksum(Files.readAllBytes(file)))
+                    .append("  ")
+                    .append(file)
+                    .append('\n');
         }
         return text.toString();
     }
@@ -46,7 +51,11 @@ record FileSet(Path directory, List<Path> paths, Optional<String> group, Unit se
         for (Map.Entry<String, String> file : files.entrySet()) {
             Path path = Path.of(file.getKey());
             Optional<String> readers = group.filter(_ -> !path.startsWith(Unit.DIRECTORY));
-            TextFiles.write(path, file.getValue(), readers.isPresent() ? TextFiles.FOR_GROUP : TextFiles.PUBLIC, readers);
+            TextFiles.write(
+                    path,
+                    file.getValue(),
+                    readers.isPresent() ? TextFiles.FOR_GROUP : TextFiles.PUBLIC,
+                    readers);
         }
         for (Path file : present()) {
             if (!files.containsKey(file.toString())) {

@@ -1,30 +1,31 @@
 package io.matriarch.daemon.host;
 
 import io.matriarch.engine.host.BackupRequest;
-import java.util.concurrent.BlockingQueue;
-import java.io.BufferedReader;
-import io.matriarch.engine.host.HostProtocol.Call;
-import java.time.Duration;
-import io.matriarch.spi.ErrorText;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import io.matriarch.engine.host.HostProtocol;
+import io.matriarch.engine.host.HostProtocol.Call;
+import io.matriarch.engine.host.HostProtocol.Response;
 import io.matriarch.engine.host.HostRequest;
+import io.matriarch.engine.host.MemberRequest;
+import io.matriarch.engine.host.TakeoverRequest;
+import io.matriarch.engine.host.VirtualIpRequest;
+import io.matriarch.spi.ErrorText;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import io.matriarch.engine.host.MemberRequest;
 import java.util.Optional;
-import java.nio.file.Path;
-import java.io.PrintStream;
-import io.matriarch.engine.host.HostProtocol.Response;
-import java.nio.charset.StandardCharsets;
-import io.matriarch.engine.host.TakeoverRequest;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import io.matriarch.engine.host.VirtualIpRequest;
+
 /**
  * {@code matriarch host-agent}: answers the calls of one run of {@code apply}. A call runs to its
  * end, even if the connection is lost.
@@ -40,7 +41,8 @@ public final class HostAgent {
     /** The arguments are {@code --protocol VERSION}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         if (!List.of(arguments).equals(List.of("--protocol", HostProtocol.VERSION))) {
-            System.err.println("matriarch: host-agent is only for matriarchctl of the same release");
+            System.err.println(
+                    "matriarch: host-agent is only for matriarchctl of the same release");
             System.exit(HostProtocol.OTHER_VERSION);
         }
         // Errors go into the responses, and Logback would take longer to start than all calls.
@@ -88,7 +90,8 @@ public final class HostAgent {
             switch (call.request()) {
                 case HostRequest.Change _ -> lock.alone(directory, true, () -> run(call, report));
                 // The next run must see the result of a killed run's last call.
-                case MemberRequest.Inspect _ -> lock.alone(directory, false, () -> run(call, report));
+                case MemberRequest.Inspect _ ->
+                        lock.alone(directory, false, () -> run(call, report));
                 default -> run(call, report);
             }
             return new Response(call.number(), report.facts(), Optional.empty());
@@ -104,7 +107,8 @@ public final class HostAgent {
             case TakeoverRequest request -> new TakeoverTasks(files, report).run(request);
             case VirtualIpRequest request -> new VirtualIpTasks(report).run(request);
             case BackupRequest request ->
-                    new BackupTasks(new BackupLayout(files.directory(), call.cluster()), report).run(request);
+                    new BackupTasks(new BackupLayout(files.directory(), call.cluster()), report)
+                            .run(request);
         }
     }
 }

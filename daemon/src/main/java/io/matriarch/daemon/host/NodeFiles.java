@@ -1,12 +1,13 @@
 package io.matriarch.daemon.host;
 
 import io.matriarch.engine.host.Fact;
-import java.nio.file.Files;
 import io.matriarch.engine.host.HostProtocol;
-import java.io.IOException;
-import java.util.Map;
 import io.matriarch.engine.host.Marker;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+
 /** The configuration directory of a node, such as {@code /etc/matriarch}. */
 record NodeFiles(Path directory) {
     static final String CONFIG = "matriarch.yml";
@@ -54,7 +55,9 @@ record NodeFiles(Path directory) {
         String installed = TextFiles.read(directory.resolve(".matriarch.yml.sha256"));
         report.add(Fact.MODIFIED, !installed.startsWith(HostProtocol.checksum(config)));
         report.add(Fact.CA, TextFiles.read(directory.resolve("ca.crt")));
-        TextFiles.find("(-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----)", TextFiles.read(keyPair()))
+        TextFiles.find(
+                        "(-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----)",
+                        TextFiles.read(keyPair()))
                 .forEach(certificate -> report.add(Fact.CERTIFICATE, certificate));
         report.add(Fact.RELOAD_DUE, has(Marker.RELOAD_DUE));
         report.add(Fact.PARAMETERS_DUE, read(Marker.PARAMETERS_DUE));
@@ -67,7 +70,11 @@ record NodeFiles(Path directory) {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 scratch.write(file.getKey(), file.getValue());
             }
-            Program.of("sh", scratch.directory().resolve("install.sh").toString(), overwrite ? "--overwrite" : "").output();
+            Program.of(
+                            "sh",
+                            scratch.directory().resolve("install.sh").toString(),
+                            overwrite ? "--overwrite" : "")
+                    .output();
         }
         if (!TextFiles.read(config()).equals(files.get(CONFIG))) {
             throw new IOException(config() + " was edited after the plan was made");

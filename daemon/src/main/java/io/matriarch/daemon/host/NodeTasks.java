@@ -1,16 +1,17 @@
 package io.matriarch.daemon.host;
 
 import io.matriarch.engine.host.Fact;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import io.matriarch.engine.host.Marker;
 import io.matriarch.engine.host.MemberRequest;
-import java.util.Optional;
-import java.nio.file.Path;
 import io.matriarch.postgres.os.ProcFs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+
 /** Carries out the requests about a node's files and its daemon. */
 record NodeTasks(NodeFiles files, ApplyLock lock, Report report) {
     private static final int OUTPUT_LINES = 20;
@@ -21,7 +22,8 @@ record NodeTasks(NodeFiles files, ApplyLock lock, Report report) {
         switch (request) {
             case MemberRequest.Inspect(var postgres) -> inspect(postgres);
             case MemberRequest.Lock(String holder) -> {
-                lock.beginRun(files.directory(), holder).ifPresent(other -> report.add(Fact.HOLDER, other));
+                lock.beginRun(files.directory(), holder)
+                        .ifPresent(other -> report.add(Fact.HOLDER, other));
                 report.add(Fact.REVISION, files.read(Marker.REVISION));
             }
             case MemberRequest.CheckParameters(String binDir, String parameters) ->
@@ -34,7 +36,7 @@ record NodeTasks(NodeFiles files, ApplyLock lock, Report report) {
                 files.delete(Marker.RESTART_DUE);
             }
             case MemberRequest.RunCommand(String command) -> runCommand(command);
-case MemberRequest.Exits() -> reportExits();
+            case MemberRequest.Exits() -> reportExits();
             case MemberRequest.Retire(String listing, String pgpass) -> retire(listing, pgpass);
             case MemberRequest.Mark(var contents, boolean append) -> {
                 for (Map.Entry<String, String> file : contents.entrySet()) {
@@ -48,31 +50,38 @@ case MemberRequest.Exits() -> reportExits();
                 report.add(Fact.PASSWORDS, files.read(Marker.PASSWORDS));
                 report.add(Fact.KEY_PAIR, TextFiles.read(files.keyPair()));
             }
-            case MemberRequest.Sql sql -> report.add(Fact.ROWS, new Psql(sql, files.keyPair()).run());
+            case MemberRequest.Sql sql ->
+                    report.add(Fact.ROWS, new Psql(sql, files.keyPair()).run());
         }
     }
 
     private void inspect(Optional<MemberRequest.Postgres> postgres) throws IOException {
-        Map<String, String> unit = Unit.DAEMON.properties("ExecStart", "MainPID", "UnitFileState", "User");
+        Map<String, String> unit =
+                Unit.DAEMON.properties("ExecStart", "MainPID", "UnitFileState", "User");
         if (unit.get("ExecStart").contains(" " + files.config())) {
             Optional<Long> pid = Unit.pid(unit.get("MainPID"));
             report.add(Fact.ENABLED, unit.get("UnitFileState").equals("enabled"));
             report.add(Fact.RUNNING, pid.isPresent());
-            report.add(Fact.OUTDATED, pid.isPresent() && (isRestartDue(pid.get()) || usesDeletedJar(pid.get())));
+            report.add(
+                    Fact.OUTDATED,
+                    pid.isPresent() && (isRestartDue(pid.get()) || usesDeletedJar(pid.get())));
         } else {
             report.add(
                     Fact.ERROR,
-                    "no systemd unit \"matriarch\" uses %s; see \"matriarchctl generate systemd\"".formatted(files.config()));
+                    "no systemd unit \"matriarch\" uses %s; see \"matriarchctl generate systemd\""
+                            .formatted(files.config()));
         }
         files.report(report);
         if (postgres.isPresent()) {
-            new PostgresChecks(postgres.get().binDir(), report).inspect(postgres.get(), unit.get("User"));
+            new PostgresChecks(postgres.get().binDir(), report)
+                    .inspect(postgres.get(), unit.get("User"));
         }
     }
 
     /** Another process can get the same PID, but not the same start time in the same boot. */
     private static String processId(long pid) throws IOException {
-        return "%d %d %s".formatted(pid, ProcFs.stat(pid).map(ProcFs.Stat::startTicks).orElse(0L), bootId());
+        return "%d %d %s"
+                .formatted(pid, ProcFs.stat(pid).map(ProcFs.Stat::startTicks).orElse(0L), bootId());
     }
 
     static String bootId() throws IOException {
@@ -81,7 +90,8 @@ case MemberRequest.Exits() -> reportExits();
 
     /** Earlier releases have written only the PID. */
     private boolean isRestartDue(long pid) throws IOException {
-        return List.of(processId(pid), Long.toString(pid)).contains(files.read(Marker.RESTART_DUE).strip());
+        return List.of(processId(pid), Long.toString(pid))
+                .contains(files.read(Marker.RESTART_DUE).strip());
     }
 
     private static boolean usesDeletedJar(long pid) {
@@ -103,12 +113,16 @@ case MemberRequest.Exits() -> reportExits();
                 files.write(Marker.RESTART_DUE, processId(pid.get()) + "\n");
             }
             for (String parameter : request.parameters()) {
-                files.write(Marker.PARAMETERS_DUE, files.read(Marker.PARAMETERS_DUE) + parameter + "\n");
+                files.write(
+                        Marker.PARAMETERS_DUE,
+                        files.read(Marker.PARAMETERS_DUE) + parameter + "\n");
             }
         }
         files.install(request.files(), request.overwrite());
         // A witness has no reload.
-        if (pid.isPresent() && files.has(Marker.RELOAD_DUE) && !Unit.DAEMON.property("ExecReload").isEmpty()) {
+        if (pid.isPresent()
+                && files.has(Marker.RELOAD_DUE)
+                && !Unit.DAEMON.property("ExecReload").isEmpty()) {
             Unit.DAEMON.control("reload");
         }
         Unit.DAEMON.control("enable");
@@ -118,11 +132,18 @@ case MemberRequest.Exits() -> reportExits();
     private void runCommand(String command) throws IOException {
         Program.Result result =
                 Program.of("sh", "-ec", "exec 2>&1; umask 022; unset MALLOC_ARENA_MAX\n" + command)
-                        .reading("", Map.of("DEBIAN_FRONTEND", "noninteractive", "LC_ALL", "C.UTF-8"))
+                        .reading(
+                                "",
+                                Map.of("DEBIAN_FRONTEND", "noninteractive", "LC_ALL", "C.UTF-8"))
                         .run();
         List<String> lines = (result.output() + result.errors()).lines().toList();
-        report.add(Fact.OUTPUT, String.join("\n", lines.subList(Math.max(0, lines.size() - OUTPUT_LINES), lines.size())));
-        report.add(Fact.ERROR, result.ok() ? "" : "the command has exited with code " + result.code());
+        report.add(
+                Fact.OUTPUT,
+                String.join(
+                        "\n",
+                        lines.subList(Math.max(0, lines.size() - OUTPUT_LINES), lines.size())));
+        report.add(
+                Fact.ERROR, result.ok() ? "" : "the command has exited with code " + result.code());
     }
 
     private void reportExits() throws IOException {
@@ -145,7 +166,8 @@ case MemberRequest.Exits() -> reportExits();
             return;
         }
         TextFiles.write(Path.of(files.config() + ".removed"), listing, TextFiles.PRIVATE);
-        Files.deleteIfExists(files.directory().resolve(pgpass.isEmpty() ? home() + "/pgpass" : pgpass));
+        Files.deleteIfExists(
+                files.directory().resolve(pgpass.isEmpty() ? home() + "/pgpass" : pgpass));
         Files.deleteIfExists(files.keyPair());
         Files.deleteIfExists(Path.of(files.config() + ".edited"));
         for (Marker marker : Marker.values()) {

@@ -1,15 +1,16 @@
 package io.matriarch.daemon.host;
 
 import io.matriarch.engine.host.Fact;
-import java.nio.file.Files;
+import io.matriarch.engine.host.MemberRequest;
+import io.matriarch.postgres.bootstrap.StoredDatabase;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import io.matriarch.engine.host.MemberRequest;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.matriarch.postgres.bootstrap.StoredDatabase;
 import java.util.stream.Stream;
+
 /**
  * Finds out whether a member's PostgreSQL can run on this host.
  *
@@ -32,13 +33,21 @@ record PostgresChecks(String binDir, Report report) {
         checkPaths(data, Path.of(member.pgpass()), user);
         String program = Program.in(binDir, "postgres");
         if (!Program.exists(program)) {
-            report.add(Fact.ERROR, program + " does not exist; install PostgreSQL, or correct postgresql.bin_dir");
+            report.add(
+                    Fact.ERROR,
+                    program + " does not exist; install PostgreSQL, or correct postgresql.bin_dir");
             return;
         }
-        report.add(Fact.VERSION, TextFiles.find("^\\D*(\\d+)", postgres("--version").output()).getFirst());
+        report.add(
+                Fact.VERSION,
+                TextFiles.find("^\\D*(\\d+)", postgres("--version").output()).getFirst());
         report.add(
                 Fact.RELOADABLE,
-                String.join("\n", TextFiles.find("^([^\t\n]+)\t(?!postmaster\t)", postgres("--describe-config").output())));
+                String.join(
+                        "\n",
+                        TextFiles.find(
+                                "^([^\t\n]+)\t(?!postmaster\t)",
+                                postgres("--describe-config").output())));
         OtherServers.find(binDir).report(data, member.port(), report);
         TextFiles.find("^([\\w.]+) *=", TextFiles.read(data.resolve("postgresql.auto.conf")))
                 .forEach(name -> report.add(Fact.ALTERED, name.toLowerCase(Locale.ROOT)));
@@ -50,12 +59,14 @@ record PostgresChecks(String binDir, Report report) {
         if (closed.isPresent()) {
             report.add(
                     Fact.ERROR,
-                    "the user %s cannot write to %s; create %s and its parent with that owner".formatted(user, closed.get(), data));
+                    "the user %s cannot write to %s; create %s and its parent with that owner"
+                            .formatted(user, closed.get(), data));
         } else {
             unwritable(data.getParent(), user)
-                    .map(parent ->
-                            "the user %s cannot write to %s, where the daemon keeps files beside %s; give that user this directory, or use a subdirectory as postgresql.data_dir"
-                                    .formatted(user, parent, data))
+                    .map(
+                            parent ->
+                                    "the user %s cannot write to %s, where the daemon keeps files beside %s; give that user this directory, or use a subdirectory as postgresql.data_dir"
+                                            .formatted(user, parent, data))
                     .ifPresent(text -> report.add(Fact.OBSTACLE, text));
         }
         if (pgpass.isAbsolute() && unwritable(pgpass.getParent(), user).isPresent()) {
@@ -72,18 +83,29 @@ record PostgresChecks(String binDir, Report report) {
         while (!Files.exists(existing)) {
             existing = existing.getParent();
         }
-        return Program.of("test", "-w", existing.toString()).as(user).run().ok() ? Optional.empty() : Optional.of(existing);
+        return Program.of("test", "-w", existing.toString()).as(user).run().ok()
+                ? Optional.empty()
+                : Optional.of(existing);
     }
 
     void checkParameters(String parameters) throws IOException {
         try (Scratch scratch = Scratch.create()) {
             scratch.write("postgresql.conf", parameters + "\n");
             Program.Result libraries =
-                    postgres("-C", "shared_preload_libraries", "-D", scratch.directory().toString(), "--lc_messages=C").run();
+                    postgres(
+                                    "-C",
+                                    "shared_preload_libraries",
+                                    "-D",
+                                    scratch.directory().toString(),
+                                    "--lc_messages=C")
+                            .run();
             if (!libraries.ok()) {
                 TextFiles.find("LOG: +(.*?parameter.*?)(?: in file \".*)?$", libraries.errors())
-                        .forEach(error -> report.add(Fact.ERROR, "postgresql.parameters: " + error));
-            } else if (parameters.lines().noneMatch(line -> line.startsWith("dynamic_library_path"))) {
+                        .forEach(
+                                error -> report.add(Fact.ERROR, "postgresql.parameters: " + error));
+            } else if (parameters
+                    .lines()
+                    .noneMatch(line -> line.startsWith("dynamic_library_path"))) {
                 checkLibraries(libraries.output());
             }
         }
@@ -91,7 +113,9 @@ record PostgresChecks(String binDir, Report report) {
 
     private void checkLibraries(String list) throws IOException {
         List<String> names =
-                Stream.of(list.replaceAll("[\"\\s]", "").split(",")).filter(name -> name.matches("[^/.]+")).toList();
+                Stream.of(list.replaceAll("[\"\\s]", "").split(","))
+                        .filter(name -> name.matches("[^/.]+"))
+                        .toList();
         String pgConfig = Program.in(binDir, "pg_config");
         // The server's package need not have that program.
         if (names.isEmpty() || !Program.exists(pgConfig)) {
@@ -101,7 +125,12 @@ record PostgresChecks(String binDir, Report report) {
         names.stream()
                 .map(name -> directory.resolve(name + ".so"))
                 .filter(Files::notExists)
-                .forEach(file -> report.add(Fact.ERROR, "the preloaded library %s is not installed".formatted(file)));
+                .forEach(
+                        file ->
+                                report.add(
+                                        Fact.ERROR,
+                                        "the preloaded library %s is not installed"
+                                                .formatted(file)));
     }
 
     /** PostgreSQL tests each one as it would at its start. */
@@ -109,7 +138,14 @@ record PostgresChecks(String binDir, Report report) {
         try (Scratch scratch = Scratch.create()) {
             scratch.write("postgresql.conf", "");
             for (String locale : locales) {
-                if (!postgres("-C", "lc_time", "-D", scratch.directory().toString(), "--lc_time=" + locale).run().ok()) {
+                if (!postgres(
+                                "-C",
+                                "lc_time",
+                                "-D",
+                                scratch.directory().toString(),
+                                "--lc_time=" + locale)
+                        .run()
+                        .ok()) {
                     report.add(Fact.MISSING, locale);
                 }
             }

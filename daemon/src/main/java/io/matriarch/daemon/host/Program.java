@@ -1,12 +1,13 @@
 package io.matriarch.daemon.host;
 
 import io.matriarch.postgres.os.Commands;
-import java.time.Duration;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
 import java.util.stream.Stream;
+
 /**
  * A program to run on the host. Its messages are in English.
  *
@@ -41,7 +42,8 @@ record Program(List<String> words, Map<String, String> environment, String input
     }
 
     Program with(List<String> more) {
-        return new Program(Stream.concat(words.stream(), more.stream()).toList(), environment, input, limit);
+        return new Program(
+                Stream.concat(words.stream(), more.stream()).toList(), environment, input, limit);
     }
 
     /** Runs this program through another one, such as {@code nice}. */
@@ -64,7 +66,9 @@ record Program(List<String> words, Map<String, String> environment, String input
         return new Program(words, environment, input, shorter);
     }
 
-    /** The output goes to files, because a process that the program leaves behind would hold a pipe. */
+    /**
+     * The output goes to files, because a process that the program leaves behind would hold a pipe.
+     */
     Result run() throws IOException {
         try (Scratch scratch = Scratch.create()) {
             Path output = scratch.directory().resolve("output");
@@ -78,12 +82,16 @@ record Program(List<String> words, Map<String, String> environment, String input
             builder.environment().putAll(environment);
             Process process = builder.start();
             if (process.waitFor(limit)) {
-                return new Result(process.exitValue(), TextFiles.read(output), TextFiles.read(errors));
+                return new Result(
+                        process.exitValue(), TextFiles.read(output), TextFiles.read(errors));
             }
             // A process that waits for a hung mount does not exit, so it is not awaited.
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
-            return new Result(KILLED, "", TextFiles.read(errors) + "no result within %d s".formatted(limit.toSeconds()));
+            return new Result(
+                    KILLED,
+                    "",
+                    TextFiles.read(errors) + "no result within %d s".formatted(limit.toSeconds()));
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
@@ -95,7 +103,8 @@ record Program(List<String> words, Map<String, String> environment, String input
         if (!result.ok()) {
             throw new IOException(
                     result.errors().isBlank()
-                            ? "%s has exited with code %d".formatted(String.join(" ", words), result.code())
+                            ? "%s has exited with code %d"
+                                    .formatted(String.join(" ", words), result.code())
                             : result.errors().strip());
         }
         return result.output().strip();

@@ -1,14 +1,15 @@
 package io.matriarch.daemon.host;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
-import java.util.HashMap;
+import io.matriarch.engine.host.MemberRequest;
+import io.matriarch.postgres.server.PostmasterFile;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.matriarch.engine.host.MemberRequest;
-import java.nio.file.Path;
-import io.matriarch.postgres.server.PostmasterFile;
+
 /**
  * Runs statements with psql, which unlike this process can log in as the server's owner.
  *
@@ -24,15 +25,20 @@ record Psql(MemberRequest.Sql request, Path keyPair) {
     /** Returns the rows, with a bar between the columns. */
     String run() throws IOException {
         Path data = Path.of(request.dataDir());
-        PostmasterFile server = PostmasterFile.read(data).orElseThrow(() -> new IOException("PostgreSQL is not running"));
+        PostmasterFile server =
+                PostmasterFile.read(data)
+                        .orElseThrow(() -> new IOException("PostgreSQL is not running"));
         List<Program> logins = new ArrayList<>();
         if (!server.sockets().isEmpty()) {
-            logins.add(psql(server.sockets(), server.port(), Map.of()).as(Files.getOwner(data).getName()));
+            logins.add(
+                    psql(server.sockets(), server.port(), Map.of())
+                            .as(Files.getOwner(data).getName()));
         }
         for (String password : request.passwords()) {
             Map<String, String> login = new HashMap<>(Map.of("PGPASSWORD", password));
             if (Files.isReadable(keyPair)) {
-                login.putAll(Map.of("PGSSLCERT", keyPair.toString(), "PGSSLKEY", keyPair.toString()));
+                login.putAll(
+                        Map.of("PGSSLCERT", keyPair.toString(), "PGSSLKEY", keyPair.toString()));
             }
             logins.add(psql(request.host(), server.port(), login));
         }
@@ -61,7 +67,15 @@ record Psql(MemberRequest.Sql request, Path keyPair) {
                         "PGCONNECT_TIMEOUT", "10",
                         "PGOPTIONS", OPTIONS));
         return Program.of(Program.in(request.binDir(), "psql"), "-h", host, "-p", "" + port)
-                .with(List.of("-XqAtw", "-f", "-", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=terse"))
+                .with(
+                        List.of(
+                                "-XqAtw",
+                                "-f",
+                                "-",
+                                "-v",
+                                "ON_ERROR_STOP=1",
+                                "-v",
+                                "VERBOSITY=terse"))
                 .reading("\\echo connected\n" + request.statements() + "\n", variables);
     }
 }

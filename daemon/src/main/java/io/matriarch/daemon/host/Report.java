@@ -3,6 +3,7 @@ package io.matriarch.daemon.host;
 import io.matriarch.engine.host.Fact;
 import java.util.Map;
 import java.util.TreeMap;
+
 /** The facts of one response. */
 final class Report {
     private final Map<String, String> facts = new TreeMap<>();

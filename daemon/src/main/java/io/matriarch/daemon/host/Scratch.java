@@ -1,11 +1,12 @@
 package io.matriarch.daemon.host;
 
 import io.matriarch.postgres.os.FileTrees;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.Optional;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+
 /** A temporary directory that only root can read. */
 record Scratch(Path directory) implements AutoCloseable {
     static Scratch create() throws IOException {

@@ -1,20 +1,23 @@
 package io.matriarch.daemon.host;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import io.matriarch.spi.ErrorText;
 import io.matriarch.engine.host.Fact;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
 import io.matriarch.engine.host.Marker;
 import io.matriarch.engine.host.MemberRequest;
-import java.util.Optional;
+import io.matriarch.engine.host.TakeoverRequest;
+import io.matriarch.postgres.bootstrap.StoredDatabase;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import io.matriarch.postgres.bootstrap.StoredDatabase;
-import io.matriarch.engine.host.TakeoverRequest;
-/** Carries out the requests that make an existing server the first member. None stops that server. */
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Carries out the requests that make an existing server the first member. None stops that server.
+ */
 record TakeoverTasks(NodeFiles files, Report report) {
     private static final String SUPERUSER = "postgres";
     private static final List<String> SOCKET_DIRECTORIES = List.of("/run/postgresql", "/tmp");
@@ -34,7 +37,15 @@ record TakeoverTasks(NodeFiles files, Report report) {
             case TakeoverRequest.CreateTablespaces(var directories) -> {
                 for (String directory : directories) {
                     TextFiles.createDirectory(Path.of(directory).getParent());
-                    Program.of("install", "-d", "-m", "700", "-o", Unit.DAEMON.property("User"), directory).output();
+                    Program.of(
+                                    "install",
+                                    "-d",
+                                    "-m",
+                                    "700",
+                                    "-o",
+                                    Unit.DAEMON.property("User"),
+                                    directory)
+                            .output();
                 }
             }
             case TakeoverRequest.Prepare(var contents) -> {
@@ -52,12 +63,18 @@ record TakeoverTasks(NodeFiles files, Report report) {
                 SOCKET_DIRECTORIES.stream()
                         .filter(directory -> Files.exists(Path.of(directory, ".s.PGSQL." + port)))
                         .findFirst()
-                        .orElseThrow(() ->
-                                new IOException(
-                                        "no PostgreSQL server has a socket for port %d in %s; start the server, or name its port"
-                                                .formatted(port, String.join(" or ", SOCKET_DIRECTORIES))));
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                "no PostgreSQL server has a socket for port %d in %s; start the server, or name its port"
+                                                        .formatted(
+                                                                port,
+                                                                String.join(
+                                                                        " or ",
+                                                                        SOCKET_DIRECTORIES))));
         String dsn = "host=%s port=%d user=%s dbname=postgres".formatted(sockets, port, SUPERUSER);
-        Program.Result result = Program.of("matriarch", "--generate-config", "--dsn", dsn).as(SUPERUSER).run();
+        Program.Result result =
+                Program.of("matriarch", "--generate-config", "--dsn", dsn).as(SUPERUSER).run();
         if (!result.ok()) {
             throw new IOException(
                     "could not read the server's settings as the user postgres, which needs the rule \"local all postgres peer\" first in pg_hba.conf: "
@@ -73,7 +90,10 @@ record TakeoverTasks(NodeFiles files, Report report) {
             if (Files.notExists(directory)) {
                 report.add(Fact.MISSING, name);
             } else if (PostgresChecks.unwritable(directory, user).isPresent()) {
-                report.add(Fact.ERROR, "the user %s cannot write to the tablespace directory %s; give it to that user".formatted(user, name));
+                report.add(
+                        Fact.ERROR,
+                        "the user %s cannot write to the tablespace directory %s; give it to that user"
+                                .formatted(user, name));
             }
         }
     }
@@ -83,18 +103,34 @@ record TakeoverTasks(NodeFiles files, Report report) {
         if (witness) {
             // It ends by itself if this agent is killed.
             stopWitness();
-            Program.of("systemd-run", "--quiet", "--collect", "--unit", WITNESS.name(), "--uid", Unit.DAEMON.property("User"))
-                    .with(List.of("-p", "StateDirectory=matriarch", "-p", "StateDirectoryMode=0700", "-p", "RuntimeMaxSec=300"))
+            Program.of(
+                            "systemd-run",
+                            "--quiet",
+                            "--collect",
+                            "--unit",
+                            WITNESS.name(),
+                            "--uid",
+                            Unit.DAEMON.property("User"))
+                    .with(
+                            List.of(
+                                    "-p",
+                                    "StateDirectory=matriarch",
+                                    "-p",
+                                    "StateDirectoryMode=0700",
+                                    "-p",
+                                    "RuntimeMaxSec=300"))
                     .with(List.of("matriarch", "witness", config))
                     .output();
         }
         try {
             long deadline = System.nanoTime() + DCS_LIMIT.toNanos();
             Program.Result list;
-            while (!(list = Program.of("matriarchctl", "-c", config, "--members", "", "list").run()).ok()) {
+            while (!(list = Program.of("matriarchctl", "-c", config, "--members", "", "list").run())
+                    .ok()) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new IOException(
-                            "could not read the DCS from this host, so the server was left as it is; check the firewall: " + list.errors());
+                            "could not read the DCS from this host, so the server was left as it is; check the firewall: "
+                                    + list.errors());
                 }
                 Program.sleep(Duration.ofSeconds(1));
             }
@@ -113,7 +149,10 @@ record TakeoverTasks(NodeFiles files, Report report) {
     private void startDaemon(MemberRequest.Postgres postgres) throws IOException {
         Path data = Path.of(postgres.dataDir());
         List<Unit> units =
-                OtherServers.find(postgres.binDir()).atBoot().stream().filter(it -> it.uses(data)).map(OtherServers.Server::unit).toList();
+                OtherServers.find(postgres.binDir()).atBoot().stream()
+                        .filter(it -> it.uses(data))
+                        .map(OtherServers.Server::unit)
+                        .toList();
         Optional<Path> startConf = new StoredDatabase(data).debianStartFile();
         String startMode = startConf.isPresent() ? TextFiles.read(startConf.get()) : "";
         List<Unit> disabled = new ArrayList<>();
@@ -121,7 +160,8 @@ record TakeoverTasks(NodeFiles files, Report report) {
         try {
             if (startConf.isPresent()) {
                 Files.writeString(startConf.get(), "# Matriarch starts this server.\nmanual\n");
-                Files.setPosixFilePermissions(startConf.get(), PosixFilePermissions.fromString(TextFiles.PUBLIC));
+                Files.setPosixFilePermissions(
+                        startConf.get(), PosixFilePermissions.fromString(TextFiles.PUBLIC));
             }
             for (Unit unit : units) {
                 TextFiles.write(dropIn(unit), DROP_IN, TextFiles.PUBLIC);

@@ -1,12 +1,13 @@
 package io.matriarch.daemon.host;
 
-import java.util.stream.Collectors;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** A systemd unit. */
 record Unit(String name) {
     static final Unit DAEMON = new Unit("matriarch");
@@ -33,14 +34,29 @@ record Unit(String name) {
     }
 
     String journal(int lines) throws IOException {
-        return Program.of("journalctl", "--unit", name, "--boot", "--lines", "" + lines, "--output", "cat").output();
+        return Program.of(
+                        "journalctl",
+                        "--unit",
+                        name,
+                        "--boot",
+                        "--lines",
+                        "" + lines,
+                        "--output",
+                        "cat")
+                .output();
     }
 
     /** Each of these has a value, which is empty text if the unit lacks it. */
     Map<String, String> properties(String... names) throws IOException {
-        String text = Program.of("systemctl", "show", "--property", String.join(",", names), name).run().output();
+        String text =
+                Program.of("systemctl", "show", "--property", String.join(",", names), name)
+                        .run()
+                        .output();
         return Stream.of(names)
-                .collect(Collectors.toMap(it -> it, it -> String.join("\n", TextFiles.find("^" + it + "=(.*)", text))));
+                .collect(
+                        Collectors.toMap(
+                                it -> it,
+                                it -> String.join("\n", TextFiles.find("^" + it + "=(.*)", text))));
     }
 
     String property(String property) throws IOException {
@@ -63,6 +79,7 @@ record Unit(String name) {
 
     /** Whether it runs now, and after a reboot. */
     boolean isOn() throws IOException {
-        return Program.of("systemctl", "--quiet", "is-active", name).run().ok() && fileState().equals("enabled");
+        return Program.of("systemctl", "--quiet", "is-active", name).run().ok()
+                && fileState().equals("enabled");
     }
 }

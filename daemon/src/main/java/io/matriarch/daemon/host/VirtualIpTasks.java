@@ -1,21 +1,22 @@
 package io.matriarch.daemon.host;
 
+import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.host.VirtualIpRequest;
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.time.Duration;
-import io.matriarch.engine.host.Fact;
-import java.nio.file.Files;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.net.NetworkInterface;
 import java.util.Optional;
-import java.nio.file.Path;
-import java.net.Socket;
 import java.util.stream.Stream;
-import io.matriarch.engine.host.VirtualIpRequest;
+
 /** Carries out the requests for {@code virtual_ip}. */
 record VirtualIpTasks(Report report) {
     private static final Unit SERVICE = new Unit("matriarch-virtual-ip.service");
@@ -24,7 +25,11 @@ record VirtualIpTasks(Report report) {
     private static final FileSet FILES =
             new FileSet(
                     DIRECTORY,
-                    List.of(UNIT_FILE, DIRECTORY.resolve("keepalived.conf"), DIRECTORY.resolve("run"), DIRECTORY.resolve("data_dir")),
+                    List.of(
+                            UNIT_FILE,
+                            DIRECTORY.resolve("keepalived.conf"),
+                            DIRECTORY.resolve("run"),
+                            DIRECTORY.resolve("data_dir")),
                     Optional.empty(),
                     SERVICE);
 
@@ -38,13 +43,15 @@ record VirtualIpTasks(Report report) {
     void run(VirtualIpRequest request) throws IOException {
         switch (request) {
             case VirtualIpRequest.InspectAddress(var address) -> inspect(address);
-            case VirtualIpRequest.FindNeighbor(String address, String device) -> findNeighbor(address, device);
+            case VirtualIpRequest.FindNeighbor(String address, String device) ->
+                    findNeighbor(address, device);
             case VirtualIpRequest.Connect(String address, long port) -> {
                 if (NetworkInterface.getByInetAddress(InetAddress.getByName(address)) == null) {
                     report.add(accepts(address, (int) port) ? Fact.CONNECTED : Fact.FAILED, true);
                 }
             }
-            case VirtualIpRequest.InstallAddress(String address, var files) -> install(address, files);
+            case VirtualIpRequest.InstallAddress(String address, var files) ->
+                    install(address, files);
             case VirtualIpRequest.RemoveAddress() -> FILES.install(Map.of());
         }
     }
@@ -59,18 +66,26 @@ record VirtualIpTasks(Report report) {
         }
     }
 
-    /** Why the service cannot add the address, or empty text. Empty if it has not reported lately. */
+    /**
+     * Why the service cannot add the address, or empty text. Empty if it has not reported lately.
+     */
     private static Optional<String> status() throws IOException {
         String[] status = (TextFiles.read(STATUS).strip() + " ").split(" ", 2);
         long uptime = Long.parseLong(TextFiles.read(Path.of("/proc/uptime")).split("\\.")[0]);
-        return Optional.of(status[1]).filter(_ -> status[0].matches("\\d+") && uptime - Long.parseLong(status[0]) <= STATUS_SECONDS);
+        return Optional.of(status[1])
+                .filter(
+                        _ ->
+                                status[0].matches("\\d+")
+                                        && uptime - Long.parseLong(status[0]) <= STATUS_SECONDS);
     }
 
     private void inspect(Optional<String> address) throws IOException {
         FILES.report(report);
         report.add(Fact.UNIT, TextFiles.read(UNIT_FILE));
         Optional<String> status = status();
-        if (Files.exists(UNIT_FILE) && status.isPresent() && SERVICE.fileState().equals("enabled")) {
+        if (Files.exists(UNIT_FILE)
+                && status.isPresent()
+                && SERVICE.fileState().equals("enabled")) {
             report.add(Fact.RUNNING, true);
             report.add(Fact.SERVICE_ERROR, status.get());
         }
@@ -81,9 +96,13 @@ record VirtualIpTasks(Report report) {
                 .filter(program -> !Program.exists(program))
                 .forEach(program -> report.add(Fact.MISSING, program));
         if (Program.exists("ip")) {
-            Program routes = Program.of("ip", "-o", address.get().contains(":") ? "-6" : "-4", "route", "show");
+            Program routes =
+                    Program.of(
+                            "ip", "-o", address.get().contains(":") ? "-6" : "-4", "route", "show");
             report.add(Fact.ROUTES, routes.with(List.of("match", address.get())).run().output());
-            report.add(Fact.OWN_ROUTES, routes.with(List.of("table", "local", "match", address.get())).run().output());
+            report.add(
+                    Fact.OWN_ROUTES,
+                    routes.with(List.of("table", "local", "match", address.get())).run().output());
         }
     }
 
@@ -91,19 +110,25 @@ record VirtualIpTasks(Report report) {
     private void findNeighbor(String address, String device) throws IOException {
         Program.of("ip", "neighbor", "flush", "to", address, "dev", device).output();
         try (DatagramSocket socket = new DatagramSocket()) {
-            socket.send(new DatagramPacket(new byte[1], 1, InetAddress.getByName(address), DISCARD_PORT));
+            socket.send(
+                    new DatagramPacket(
+                            new byte[1], 1, InetAddress.getByName(address), DISCARD_PORT));
         } catch (IOException _) {
             report.add(Fact.NOT_SENT, address);
         }
         Program.sleep(Duration.ofMillis(1500));
-        TextFiles.find("lladdr (\\S+)", Program.of("ip", "neighbor", "show", "to", address, "dev", device).output())
+        TextFiles.find(
+                        "lladdr (\\S+)",
+                        Program.of("ip", "neighbor", "show", "to", address, "dev", device).output())
                 .forEach(mac -> report.add(Fact.NEIGHBOR, mac));
     }
 
     private void install(String address, Map<String, String> files) throws IOException {
         // Only the old unit can remove another address. Otherwise the service runs until its
         // restart, to keep the gap short.
-        if (Files.exists(UNIT_FILE) && !TextFiles.read(UNIT_FILE).contains("Description=Virtual IP address " + address + " ")) {
+        if (Files.exists(UNIT_FILE)
+                && !TextFiles.read(UNIT_FILE)
+                        .contains("Description=Virtual IP address " + address + " ")) {
             SERVICE.control("stop");
         }
         FILES.install(files);

@@ -20,7 +20,9 @@ public final class HostProtocol {
     /** Raise it with each change of a request or a fact. Both sides need the same number. */
     public static final String VERSION = "1";
 
-    /** The agent's exit code for another version. Release 0.4.0, which has no agent, also gives it. */
+    /**
+     * The agent's exit code for another version. Release 0.4.0, which has no agent, also gives it.
+     */
     public static final int OTHER_VERSION = 2;
 
     /** After this time without a line, the agent assumes that the connection is lost. */
@@ -55,7 +57,8 @@ public final class HostProtocol {
             Map<String, Object> json = Json.object(line);
             Record request =
                     DocumentCodec.read(
-                                    REQUESTS.get((String) json.get("request")).asSubclass(Record.class),
+                                    REQUESTS.get((String) json.get("request"))
+                                            .asSubclass(Record.class),
                                     Json.keyed((Map<?, ?>) json.get("arguments")))
                             .orElseThrow();
             return new Call(
@@ -77,7 +80,8 @@ public final class HostProtocol {
         /** Empty for a line of another program. */
         public static Optional<Response> parse(String line) {
             return line.startsWith(PREFIX)
-                    ? DocumentCodec.read(Response.class, Json.object(line.substring(PREFIX.length())))
+                    ? DocumentCodec.read(
+                            Response.class, Json.object(line.substring(PREFIX.length())))
                     : Optional.empty();
         }
     }

@@ -165,7 +165,10 @@ public final class UnfinishedCopy {
     public static boolean isBootstrap(Path directory) {
         return Mark.read(DaemonFile.UNFINISHED.beside(directory))
                 .filter(mark -> mark.work() == Work.BOOTSTRAP)
-                .filter(mark -> Files.exists(directory.resolve(DataDirectory.TOKEN + mark.number())))
+                .filter(
+                        mark ->
+                                Files.exists(
+                                        directory.resolve(DataDirectory.TOKEN + mark.number())))
                 .isPresent();
     }
 
