@@ -10,7 +10,6 @@ import io.matriarch.engine.host.HostProtocol;
 import io.matriarch.engine.host.Marker;
 import io.matriarch.engine.host.MemberRequest;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +19,20 @@ import java.util.stream.Stream;
  * Compares the directory with what the hosts have recorded of the last run. A directory that has
  * missed that run would undo it.
  */
-record AppliedSource(Facts facts, ClusterDirectory directory) {
+record AppliedSource(Facts facts, ClusterDirectory directory, Source source) {
+    /** The two files as they were when the run began. */
+    record Source(String cluster, String passwords) {
+        static Source of(ClusterDirectory directory) {
+            return new Source(directory.source(), directory.passwords().text());
+        }
+
+        /** Shows no password. */
+        @Override
+        public String toString() {
+            return HostProtocol.checksum(cluster);
+        }
+    }
+
     /** The checksums of the passwords that this copy of the secrets has seen in the cluster. */
     private static final String SEEN = SecretFiles.PREFIX + "applied.txt";
 
@@ -47,7 +59,7 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
                     && !plan.partial
                     && !isRecorded()
                     && (allowOutdated || missed().isEmpty())) {
-                plan.steps.addFirst(new RecordRun());
+                plan.steps.addFirst(new RecordRun(source));
             }
             return;
         }
@@ -58,7 +70,7 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
                         text ->
                                 (certain && !allowOutdated ? plan.obstacles : plan.warnings)
                                         .add(text));
-        plan.steps.addFirst(new RecordRun());
+        plan.steps.addFirst(new RecordRun(source));
     }
 
     private boolean isRecorded() {
@@ -68,7 +80,7 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
     }
 
     private boolean isSource(HostFacts host) {
-        return isSame(host, directory.source());
+        return isSame(host, source.cluster());
     }
 
     /** Comments and layout do not count. */
@@ -79,7 +91,7 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
     }
 
     private String checksum() {
-        return HostProtocol.checksum(directory.passwords().text());
+        return HostProtocol.checksum(source.passwords());
     }
 
     private boolean hasPasswords(HostFacts host) {
@@ -138,8 +150,29 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
         }
     }
 
-    /** It comes before any change. A witness has no passwords, and so gets only the revision. */
-    record RecordRun() implements Step {
+    /** A witness has no passwords, and so gets only the revision. */
+    void writeToHosts(StepRunner runner, DynamicValues base) {
+        String revision = directory.revision().orElseThrow().text();
+        MemberRequest ofMember =
+                new MemberRequest.Mark(
+                        Map.of(
+                                Marker.CLUSTER_FILE.name(), source.cluster(),
+                                Marker.PASSWORDS.name(), source.passwords(),
+                                Marker.BOOTSTRAP.name(), facts.history().baseText(base),
+                                Marker.REVISION.name(), revision),
+                        false);
+        AtOnce.each(
+                facts.nodes(),
+                node ->
+                        runner.call(
+                                List.of(node),
+                                node.spec().witness()
+                                        ? MemberRequest.Mark.of(Marker.REVISION, revision)
+                                        : ofMember));
+    }
+
+    /** It comes before any change. */
+    record RecordRun(Source source) implements Step {
         @Override
         public String title() {
             return "record this version of cluster.yml on the hosts";
@@ -149,24 +182,14 @@ record AppliedSource(Facts facts, ClusterDirectory directory) {
         public void run(StepRunner runner) {
             Facts facts = runner.facts();
             ClusterDirectory directory = runner.directory();
+            AppliedSource applied = new AppliedSource(facts, directory, source);
             // The directory comes first, so that an interruption does not make it outdated.
-            Revision next =
-                    Revision.after(Stream.concat(directory.revision().stream(), facts.revisions()));
-            directory.record(Revision.FILE, next.text());
-            new AppliedSource(facts, directory).rememberPasswords();
-            Map<String, String> files = new LinkedHashMap<>();
-            files.put(Marker.CLUSTER_FILE.name(), directory.source());
-            files.put(Marker.PASSWORDS.name(), directory.passwords().text());
-            files.put(Marker.BOOTSTRAP.name(), facts.history().baseText(facts.history().base()));
-            files.put(Marker.REVISION.name(), next.text());
-            AtOnce.each(
-                    facts.nodes(),
-                    node ->
-                            runner.call(
-                                    List.of(node),
-                                    node.spec().witness()
-                                            ? MemberRequest.Mark.of(Marker.REVISION, next.text())
-                                            : new MemberRequest.Mark(files, false)));
+            directory.record(
+                    Revision.FILE,
+                    Revision.after(Stream.concat(directory.revision().stream(), facts.revisions()))
+                            .text());
+            applied.rememberPasswords();
+            applied.writeToHosts(runner, facts.history().base());
         }
     }
 }

@@ -31,7 +31,23 @@ public record Apply(
         ClusterDirectory directory,
         ClusterSpec cluster,
         List<String> warnings,
-        Options options) {
+        Options options,
+        AppliedSource.Source source) {
+    public Apply(
+            Surroundings surroundings,
+            ClusterDirectory directory,
+            ClusterSpec cluster,
+            List<String> warnings,
+            Options options) {
+        this(
+                surroundings,
+                directory,
+                cluster,
+                warnings,
+                options,
+                AppliedSource.Source.of(directory));
+    }
+
     /**
      * @param force whether to skip the confirmation
      * @param overwriteDynamic whether {@code cluster.yml} wins over {@code edit-config}
@@ -98,7 +114,7 @@ public record Apply(
 
     private ApplyPlan plan(Facts facts) {
         ApplyPlan plan = Planner.plan(facts, options.overwrite());
-        new AppliedSource(facts, directory).check(plan, options.allowOutdated());
+        new AppliedSource(facts, directory, source).check(plan, options.allowOutdated());
         plan.warnOfFile(warnings);
         return plan;
     }
@@ -113,7 +129,7 @@ public record Apply(
         Optional<ClusterSpec> completed =
                 facts.sections().stream().flatMap(it -> it.completed().stream()).findFirst();
         if (completed.isPresent()) {
-            return new Apply(surroundings, directory, completed.get(), warnings, options)
+            return new Apply(surroundings, directory, completed.get(), warnings, options, source)
                     .planAndRun(ssh, renewal, first);
         }
         ApplyPlan plan = plan(facts);
@@ -141,7 +157,7 @@ public record Apply(
                 return planAndRun(ssh, renewal, first);
             }
         }
-        new AppliedSource(facts, directory).acknowledge();
+        new AppliedSource(facts, directory, source).acknowledge();
         Result result = Result.DONE;
         if (plan.steps.isEmpty()) {
             saveLocally(facts, facts.merge());
@@ -209,10 +225,14 @@ public record Apply(
             }
             if (!plan.partial && !plan.awaitsRestore) {
                 Optional<DynamicMerge> merge = facts.mergeWith(runner.view());
+                saveLocally(facts, merge);
                 if (plan.changesHosts()) {
-                    merge.ifPresent(runner::saveHistory);
-                } else {
-                    saveLocally(facts, merge);
+                    // A host that has left and joined again has lost its record.
+                    new AppliedSource(facts, directory, source)
+                            .writeToHosts(
+                                    runner,
+                                    merge.map(DynamicMerge::nextBase)
+                                            .orElse(facts.history().base()));
                 }
             }
         } catch (StepFailure | RaftAdministration.NotDone e) {

@@ -13,9 +13,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +37,7 @@ public final class ClusterDirectory {
 
     private final Path directory;
     private final SecretFiles secrets;
+    private final ClusterRenderer renderer;
     private final Instant now;
     private final Instant expiry;
 
@@ -50,6 +49,7 @@ public final class ClusterDirectory {
         this.secrets = new SecretFiles(this.directory);
         this.now = now;
         this.expiry = now.plus(validity).truncatedTo(ChronoUnit.SECONDS);
+        this.renderer = new ClusterRenderer(secrets, now, expiry);
     }
 
     public Path path() {
@@ -74,7 +74,10 @@ public final class ClusterDirectory {
         checkAbsent();
         try {
             Map<String, String> files =
-                    render(cluster, CaFiles.create(cluster.name(), now), Renewal.CERTIFICATES)
+                    renderer.render(
+                                    cluster,
+                                    CaFiles.create(cluster.name(), now),
+                                    Renewal.CERTIFICATES)
                             .changed();
             SecretExtraction source =
                     new SecretExtraction(ClusterSpecFile.text(cluster), new Passwords(Map.of()));
@@ -165,7 +168,8 @@ public final class ClusterDirectory {
      */
     public ClusterFiles render(ClusterSpec cluster, Renewal renewal) {
         try {
-            return render(cluster, readCa(cluster).after(renewal, cluster.name(), now), renewal);
+            return renderer.render(
+                    cluster, renderer.readCa(cluster).after(renewal, cluster.name(), now), renewal);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw failure("read the files", e);
         }
@@ -301,94 +305,6 @@ public final class ClusterDirectory {
         } catch (IOException e) {
             throw failure("write the files", e);
         }
-    }
-
-    /** Refuses a replaced CA, because its certificates would disconnect the members. */
-    private CaFiles readCa(ClusterSpec cluster) throws GeneralSecurityException, IOException {
-        CaFiles ca = CaFiles.read(secrets);
-        for (ClusterNode node : cluster.nodes()) {
-            Path keyPair = secrets.find(SecretFiles.keyPairOf(node));
-            if (CertificateAuthority.isOfAnotherCa(keyPair, ca.trusted())) {
-                throw new CtlError(
-                        "\"%s\" is not from the CA in \"%s\", so that member would refuse the new certificates; restore the cluster's ca.crt and ca.key"
-                                .formatted(keyPair, secrets.find(SecretFiles.CA_BUNDLE)));
-            }
-        }
-        return ca;
-    }
-
-    private ClusterFiles render(ClusterSpec cluster, CaFiles ca, Renewal renewal)
-            throws GeneralSecurityException, IOException {
-        boolean renew = renewal == Renewal.CERTIFICATES;
-        ClusterConfigs configs = new ClusterConfigs(cluster);
-        Map<String, String> files = new LinkedHashMap<>();
-        ca.changes().forEach(change -> files.put(change.getKey(), change.getValue()));
-        files.put(CTL_CONFIG, ConfigFile.generate(configs.ofCtl(directory)));
-        files.put("prometheus.yml", ConfigFile.generate(configs.ofPrometheus()));
-        files.put(
-                SecretFiles.CTL_PEM,
-                certificate(ca, renew, SecretFiles.CTL_PEM, "matriarchctl", List.of()));
-        files.put(ClusterConfigs.CTL_PEM, files.get(SecretFiles.CTL_PEM));
-        files.put(ClusterConfigs.CA_CERTIFICATE, CertificateAuthority.pem(ca.trusted()));
-        for (ClusterNode node : cluster.nodes()) {
-            String pem = SecretFiles.keyPairOf(node);
-            files.put(pem, certificate(ca, renew, pem, node.name(), hosts(cluster, node)));
-            files.put(ClusterFiles.path(node, ClusterConfigs.MEMBER_PEM), files.get(pem));
-            files.put(
-                    ClusterFiles.path(node, MEMBER_CONFIG),
-                    ConfigFile.generate(configs.ofNode(node, cluster.configDir())));
-            files.put(
-                    ClusterFiles.path(node, ClusterConfigs.CA_CERTIFICATE),
-                    CertificateAuthority.pem(ca.trusted()));
-            files.put(ClusterFiles.path(node, INSTALLER), installer(cluster, node));
-        }
-        for (Section section : cluster.sections()) {
-            files.putAll(section.files(new Section.Inputs(cluster, secrets, now, expiry, renewal)));
-        }
-        Map<String, String> current = new HashMap<>();
-        for (String name : files.keySet()) {
-            if (Files.exists(secrets.find(name))) {
-                current.put(name, EncodedText.readLimited(secrets.find(name)));
-            }
-        }
-        Renewal step =
-                ca.next().isPresent()
-                        ? Renewal.ADD_CA
-                        : ca.isSwitched() ? Renewal.SWITCH_CA : Renewal.NONE;
-        return new ClusterFiles(
-                cluster,
-                files,
-                current,
-                CertificateAuthority.pem(List.of(ca.signer().certificate())),
-                step);
-    }
-
-    private String certificate(
-            CaFiles ca, boolean renew, String file, String name, List<String> hosts)
-            throws GeneralSecurityException, IOException {
-        return !renew && ca.signer().hasIssued(secrets.find(file), hosts, now)
-                ? EncodedText.readLimited(secrets.find(file))
-                : ca.signer().issue(name, hosts, now, expiry);
-    }
-
-    private static String installer(ClusterSpec cluster, ClusterNode node) throws IOException {
-        String mounts =
-                SystemdUnit.mounts(new ClusterConfigs(cluster).ofNode(node, cluster.configDir()));
-        return Scripts.read(ClusterDirectory.class, INSTALLER)
-                .replace("@TARGET@", cluster.configDir().toString())
-                .replace("@ROLE@", node.witness() ? "witness" : "member")
-                .replace("@MOUNTS@", mounts.replace("'", "'\\''"));
-    }
-
-    private static List<String> hosts(ClusterSpec cluster, ClusterNode node) {
-        Set<String> hosts = new LinkedHashSet<>(List.of(node.host()));
-        if (!node.witness()) {
-            hosts.addAll(cluster.clientHosts());
-            cluster.sections().forEach(section -> hosts.addAll(section.clientHosts()));
-            // The daemon connects to this name if PostgreSQL listens on all addresses.
-            hosts.add("localhost");
-        }
-        return List.copyOf(hosts);
     }
 
     private CtlError failure(String action, Exception cause) {

@@ -87,25 +87,21 @@ public record SecretFiles(Path directory) {
             ignore(earlierLayout);
             collect(cluster);
             Path source = directory.resolve(ClusterSpecFile.NAME);
-            SecretExtraction secrets =
-                    new SecretExtraction(
-                            ConfigLoader.text(source), Passwords.read(directory, _ -> {}));
             if (earlierLayout) {
-                extract(secrets);
+                extract(source);
                 move(CA_KEY);
                 output.accept(
-                        "Moved the keys and passwords to %s. Git ignores it, so keep a copy of it elsewhere; cluster.yml can now be committed."
+                        "Moved the keys and passwords to %s. Git ignores it, so keep a copy of it elsewhere."
                                 .formatted(directory.resolve(PREFIX)));
-            } else if (!secrets.paths().isEmpty()) {
+            }
+            List<String> written = extraction(source).paths();
+            if (!written.isEmpty()) {
                 warnings.accept(
                         "cluster.yml has a secret in %s; before you commit that file, move the value to %s, and write secret(NAME) instead"
-                                .formatted(String.join(", ", secrets.paths()), Passwords.FILE));
+                                .formatted(String.join(", ", written), Passwords.FILE));
             }
             restrict(
-                    Stream.concat(
-                            all(cluster),
-                            Stream.of(source)
-                                    .filter(_ -> !earlierLayout && !secrets.paths().isEmpty())),
+                    Stream.concat(all(cluster), Stream.of(source).filter(_ -> !written.isEmpty())),
                     output,
                     warnings);
         } catch (IOException e) {

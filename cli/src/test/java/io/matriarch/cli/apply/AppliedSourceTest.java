@@ -43,9 +43,9 @@ class AppliedSourceTest {
     }
 
     private ApplyPlan plan(String nodes) {
-        Facts facts = cluster.facts(nodes);
-        ApplyPlan plan = Planner.plan(facts, false);
-        new AppliedSource(facts, cluster.directory).check(plan, false);
+        AppliedSource applied = cluster.applied(nodes);
+        ApplyPlan plan = Planner.plan(applied.facts(), false);
+        applied.check(plan, false);
         return plan;
     }
 
@@ -79,7 +79,7 @@ class AppliedSourceTest {
         Checkout.git(source.getParent(), "commit -qam pulled");
         edit();
         assertThat(plan(GROWN).obstacles).isEmpty();
-        assertThat(plan(SAME).steps).containsExactly(new AppliedSource.RecordRun());
+        assertThat(plan(SAME).steps).singleElement().isInstanceOf(AppliedSource.RecordRun.class);
     }
 
     @Test
@@ -93,7 +93,7 @@ class AppliedSourceTest {
 
     @Test
     void aRunWithNothingToDoAllowsTheNextEdit() throws IOException {
-        new AppliedSource(cluster.facts(SAME), cluster.directory).acknowledge();
+        cluster.applied(SAME).acknowledge();
         edit();
         changePasswords();
         assertThat(plan(GROWN).obstacles).isEmpty();

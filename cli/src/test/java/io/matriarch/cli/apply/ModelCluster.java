@@ -96,6 +96,10 @@ final class ModelCluster {
         return directory.read(true, Assertions::fail).sections();
     }
 
+    AppliedSource applied(String nodes) {
+        return new AppliedSource(facts(nodes), directory, AppliedSource.Source.of(directory));
+    }
+
     Path file(String name) {
         return directory.path().resolve(name);
     }

@@ -197,7 +197,7 @@ class PlannerTest {
         cluster.hosts.get("h1").put("revision", host);
         for (String nodes : List.of(SAME, SAME + " d4")) {
             ApplyPlan plan = plan(nodes);
-            new AppliedSource(cluster.facts(nodes), cluster.directory).check(plan, allowed);
+            cluster.applied(nodes).check(plan, allowed);
             String expected = nodes.equals(SAME) ? "none" : result;
             assertThat(plan.obstacles.toString().contains("another copy"))
                     .isEqualTo(expected.equals("refusal"));

@@ -9,8 +9,11 @@ import java.util.Optional;
 
 /** A temporary directory that only root can read. */
 record Scratch(Path directory) implements AutoCloseable {
+    /** It is in memory, so a full disk stops no repair, and no secret reaches a disk. */
+    private static final Path PARENT = Path.of("/dev/shm");
+
     static Scratch create() throws IOException {
-        return new Scratch(Files.createTempDirectory("matriarch-"));
+        return new Scratch(Files.createTempDirectory(PARENT, "matriarch-"));
     }
 
     Path write(String name, String text) throws IOException {

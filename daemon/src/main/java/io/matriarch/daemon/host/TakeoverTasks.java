@@ -156,6 +156,7 @@ record TakeoverTasks(NodeFiles files, Report report) {
         Optional<Path> startConf = new StoredDatabase(data).debianStartFile();
         String startMode = startConf.isPresent() ? TextFiles.read(startConf.get()) : "";
         List<Unit> disabled = new ArrayList<>();
+        boolean repeated = Unit.DAEMON.fileState().equals("enabled");
         Unit.DAEMON.control("enable");
         try {
             if (startConf.isPresent()) {
@@ -173,6 +174,10 @@ record TakeoverTasks(NodeFiles files, Report report) {
             Unit.reloadAll();
             Unit.DAEMON.launch("start");
         } catch (IOException e) {
+            if (repeated) {
+                // An earlier run has turned the former unit off, so the daemon must stay enabled.
+                throw e;
+            }
             if (startConf.isPresent()) {
                 Files.writeString(startConf.get(), startMode);
             }
