@@ -214,7 +214,7 @@ record StandbyRejoin(
         return switch (failure.cause()) {
             case WAL_REMOVED -> stalled.compareTo(ARCHIVE_PAUSE) > 0 && !isInArchive(failure);
             case DIVERGED -> stalled.compareTo(STALL_LIMIT) > 0;
-            case AUTHENTICATION, CONNECTION, OTHER -> false;
+            case AUTHENTICATION, CONNECTION, WAL_RECEIVER, OTHER -> false;
         };
     }
 
