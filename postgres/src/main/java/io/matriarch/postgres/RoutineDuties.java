@@ -87,12 +87,7 @@ record RoutineDuties(
                         "the check for pending restarts",
                         "check for parameters that need a restart",
                         cycle -> configuration.readPendingRestart()),
-                // A restartpoint that outlasts the promotion still starts this command.
-                new Duty(
-                        "the check for archive_cleanup_command",
-                        "check for archive_cleanup_command",
-                        cycle -> status().filter(it -> !it.inRecovery()).isPresent(),
-                        cycle -> tracker.lastSeen().ifPresent(ArchiveCleanup::kill)),
+                archiveCleanup(),
                 new Duty(
                         "the repair of a stalled standby",
                         "check or repair a stalled standby",
@@ -117,6 +112,15 @@ record RoutineDuties(
                         "the reservation of disk space",
                         "reserve disk space for postgresql.conf",
                         cycle -> reserve.fill()));
+    }
+
+    /** A restartpoint that outlasts the promotion still starts this command. */
+    private Duty archiveCleanup() {
+        return new Duty(
+                "the check for archive_cleanup_command",
+                "check for archive_cleanup_command",
+                cycle -> status().filter(it -> !it.inRecovery()).isPresent(),
+                cycle -> tracker.lastSeen().ifPresent(ArchiveCleanup::kill));
     }
 
     Duty archive(ArchiveRetention retention) {

@@ -8,7 +8,6 @@ import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.api.DocumentCodec;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.host.Fact;
@@ -103,9 +102,7 @@ public record ExistingServer(
                         SUPERUSER,
                         List.of());
         Catalog catalog =
-                DocumentCodec.read(
-                                Catalog.class,
-                                Json.object(Fact.ROWS.in(ssh.call(member.host(), request))))
+                DocumentCodec.parse(Catalog.class, Fact.ROWS.in(ssh.call(member.host(), request)))
                         .orElseThrow();
         return new ExistingServer(
                 draft,

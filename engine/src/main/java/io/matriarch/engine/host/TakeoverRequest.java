@@ -21,7 +21,7 @@ public sealed interface TakeoverRequest extends HostRequest {
     record Prepare(Map<String, String> files) implements TakeoverRequest, Change {}
 
     /**
-     * Reads the DCS with the installed files. A daemon that cannot do so would stop the server.
+     * Reads the DCS with the installed files. A daemon that cannot do so takes nothing over.
      *
      * @param witness whether a Raft voter must run here meanwhile, because Raft's first start needs
      *     all voters

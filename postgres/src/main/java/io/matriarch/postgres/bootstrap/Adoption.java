@@ -90,7 +90,12 @@ public final class Adoption {
                             : accounts(configuration, cancellation);
         }
         if (objection.isEmpty() && runs) {
-            join();
+            outside.setAdopting(true);
+            try {
+                join();
+            } finally {
+                outside.setAdopting(false);
+            }
         }
         return objection;
     }

@@ -33,6 +33,8 @@ public final class OutsideServer {
     /** One that was known as a member's stays one. */
     private volatile Optional<ServerProcess> ours = Optional.empty();
 
+    private volatile boolean adopting;
+
     public OutsideServer(
             Supplier<Installation> installation,
             PostmasterTracker tracker,
@@ -49,11 +51,21 @@ public final class OutsideServer {
         if (server.isEmpty() || server.equals(ours)) {
             return false;
         }
-        if (!installation.get().directory().recoveryConfigured() && !managed() && !anotherLeads()) {
+        if (!installation.get().directory().recoveryConfigured()
+                && (adopting || !managed())
+                && !anotherLeads()) {
             return true;
         }
         ours = server;
         return false;
+    }
+
+    /**
+     * The server stays outside while its files are written. The member cannot acquire the lease
+     * during that action, so the HA loop would stop a slow adoption's server for having none.
+     */
+    void setAdopting(boolean value) {
+        adopting = value;
     }
 
     private boolean managed() {

@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.loop;
 
 import io.matriarch.engine.decide.rules.Handovers;
 import io.matriarch.engine.decide.rules.Maintenance;
+import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.decide.rules.SynchronousRules;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Cascade;
@@ -63,7 +64,11 @@ final class OwnRestart {
     private static boolean hasRunningLeader(Situation s) {
         return s.namesOtherLeader()
                 && s.leaderMember()
-                        .filter(it -> it.isRunning() && (it.isPrimary() || s.followsOtherSite()))
+                        .filter(
+                                it ->
+                                        it.isRunning()
+                                                && (it.isPrimary()
+                                                        || !StandbyCluster.allowsWrites(s)))
                         .isPresent();
     }
 
