@@ -3,6 +3,7 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.ConfigFile;
 import io.matriarch.cli.generate.StrictMode;
+import io.matriarch.engine.host.Fact;
 import io.matriarch.engine.model.ClusterView;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,11 @@ record Resilience(List<ConfigFile> nodes, int voters, boolean strict) {
                     "with two Raft voters, there is no failover, and the loss of either one stops all writes; add a witness");
         }
         if (cluster.members().size() > 1 && !lacksStandby(facts)) {
-            StrictMode.advice(installed, wanted, facts.dynamic()).ifPresent(warnings::add);
+            // A lost host has no file that would tell what the mode has suited so far.
+            boolean lost =
+                    facts.formerHosts().stream().anyMatch(host -> host.has(Fact.UNREACHABLE));
+            StrictMode.advice(lost ? List.of() : installed, wanted, facts.dynamic())
+                    .ifPresent(warnings::add);
         }
         if (warnings.isEmpty() && after.toleratedHosts() < before.toleratedHosts()) {
             warnings.add(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.cli.flow.PauseFlow;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.cli.generate.Revision;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.engine.model.ClusterView;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -204,6 +205,12 @@ class PlannerTest {
             assertThat(plan.warnings.toString().contains("another copy"))
                     .isEqualTo(expected.equals("warning"));
         }
+    }
+
+    @Test
+    void warnsOfStrictModeWithOneStandbyAlsoIfTheRemovedHostIsLost() {
+        cluster.hosts.remove("h3");
+        assertThat(plan("a1 b2").warnings).anyMatch(it -> it.contains(StrictMode.TURN_OFF));
     }
 
     @Test
