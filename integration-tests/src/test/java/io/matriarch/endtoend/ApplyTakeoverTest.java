@@ -144,7 +144,7 @@ class ApplyTakeoverTest {
     private void patch(Chores chores) throws Exception {
         String patch = "matriarchctl patch demo --force --reboot --run 'echo >>/root/patched' ";
         assertThat(hosts.refused(patch + "--timeout 15")).contains("has not come back within 15 s");
-        assertThat(hosts.refused(patch)).contains("Cannot run the patching");
+        assertThat(hosts.refused(patch)).contains("Cannot run the rolling update");
         assertThat(chores.failures()).isEmpty();
 
         AtomicInteger reboots = new AtomicInteger(bootAll());

@@ -124,7 +124,7 @@ record AppliedSource(Facts facts, ClusterDirectory directory, Source source) {
                                                                 text -> isSame(host, text)))
                                 .isPresent();
         return Optional.of(
-                        "another copy of this directory has changed the cluster, and this run can undo those changes; commit and pull its cluster.yml (a shallow clone lacks the history), use that copy, or see the plan with --allow-outdated --dry-run")
+                        "another copy of this directory has changed the cluster, and this run can undo those changes; commit and pull its cluster.yml (\"git log\" must show it, which fails in a shallow clone or in one of another user), use that copy, or see the plan with --allow-outdated --dry-run")
                 .filter(_ -> !known);
     }
 

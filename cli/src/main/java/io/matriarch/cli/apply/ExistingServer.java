@@ -31,13 +31,15 @@ import java.util.stream.Stream;
  * @param parameters the rows of {@code pg_settings}
  * @param secrets the stored password of each role; empty text if it has none
  * @param tablespaces their directories
+ * @param slots the physical replication slots
  */
 public record ExistingServer(
         ConfigFile draft,
         boolean standby,
         Map<String, Parameter> parameters,
         Map<String, String> secrets,
-        List<String> tablespaces) {
+        List<String> tablespaces,
+        List<String> slots) {
     static final String SUPERUSER = "postgres";
 
     /** The draft ends with rules of its own, for replication and for the superuser. */
@@ -52,6 +54,7 @@ public record ExistingServer(
                  'setting', CASE source WHEN 'client' THEN boot_val ELSE setting END,
                  'type', vartype, 'unit', unit, 'hidden', source = 'client')) FROM pg_settings),
               'secrets', (SELECT jsonb_object_agg(rolname, coalesce(rolpassword, '')) FROM pg_authid WHERE rolname IN (%s)),
+              'slots', (SELECT jsonb_agg(slot_name) FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary),
               'tablespaces', (SELECT jsonb_agg(place) FROM pg_tablespace, pg_tablespace_location(oid) place WHERE place LIKE '/%%'));""";
 
     /**
@@ -64,7 +67,8 @@ public record ExistingServer(
             boolean standby,
             Map<String, Parameter> parameters,
             Map<String, String> secrets,
-            List<String> tablespaces) {}
+            List<String> tablespaces,
+            List<String> slots) {}
 
     /** Reads the server of this member over SSH. */
     public static ExistingServer read(
@@ -109,7 +113,8 @@ public record ExistingServer(
                 catalog.standby(),
                 catalog.parameters(),
                 catalog.secrets(),
-                catalog.tablespaces());
+                catalog.tablespaces(),
+                catalog.slots());
     }
 
     /** Empty text for an unknown parameter. */

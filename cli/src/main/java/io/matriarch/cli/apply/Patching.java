@@ -129,7 +129,7 @@ public final class Patching implements RollingPatch.Hosts, AutoCloseable {
 
     @Override
     public String title(String node) {
-        String restart = options.reboot() ? "reboot " : "restart the daemon and any PostgreSQL of ";
+        String restart = options.reboot() ? "reboot " : "restart the services of ";
         return options.command().isPresent()
                 ? "run the command on %1$s, and %2$s%1$s".formatted(node, restart)
                 : restart + node;

@@ -3,8 +3,8 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.engine.host.Fact;
+import io.matriarch.engine.model.ClusterView;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Plans how an existing server becomes the first primary. It keeps running until its daemon has the
@@ -37,16 +37,21 @@ record TakeoverPlanner(Facts facts, Node node, ApplyPlan plan) {
             facts.merge().ifPresent(merge -> new DynamicPlanner(facts, merge, plan).showWrites());
             plan.add(new TakeoverSteps.UpdateDynamic());
         }
-        if (node.host().has(Fact.FOREIGN_SERVER)) {
-            Map<String, String> parameters = node.firstParameters();
-            plan.add(
-                    new TakeoverSteps.Restart(
-                            node,
-                            node.host()
-                                    .get(Fact.ALTERED)
-                                    .lines()
-                                    .filter(parameters::containsKey)
-                                    .toList()));
+        List<String> altered =
+                node.host()
+                        .get(Fact.ALTERED)
+                        .lines()
+                        .filter(node.firstParameters()::containsKey)
+                        .toList();
+        boolean leads =
+                facts.cluster()
+                        .view()
+                        .flatMap(ClusterView::leader)
+                        .orElse(node.name())
+                        .equals(node.name());
+        // After a reboot, the daemon has started the server, but ALTER SYSTEM still overrides it.
+        if (leads && (node.host().has(Fact.FOREIGN_SERVER) || !altered.isEmpty())) {
+            plan.add(new TakeoverSteps.Restart(node, altered));
         }
         plan.add(new TakeoverSteps.AwaitStandbys());
         plan.add(

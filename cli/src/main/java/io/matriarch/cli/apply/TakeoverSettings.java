@@ -4,10 +4,12 @@ import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.DynamicSettings;
 import io.matriarch.cli.generate.SettingText;
+import io.matriarch.cli.generate.StrictMode;
 import io.matriarch.cli.generate.VirtualIp;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.config.guc.ControlledParameters;
 import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.model.SlotName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -33,7 +35,12 @@ public record TakeoverSettings(ExistingServer server) {
 
     /** The members have the cluster's certificates, and no directory of the package below /run. */
     private static final List<String> REPLACED =
-            List.of("ssl", "ssl_cert_file", "ssl_key_file", "stats_temp_directory");
+            List.of(
+                    "ssl",
+                    "ssl_cert_file",
+                    "ssl_key_file",
+                    "ssl_passphrase_command",
+                    "stats_temp_directory");
 
     private static final Pattern OTHER_FILE = Pattern.compile("^include|^[^#]*(^|[\\s,])@");
 
@@ -58,10 +65,24 @@ public record TakeoverSettings(ExistingServer server) {
                                         file,
                                         withoutOtherFiles(
                                                 server.draft().list("postgresql." + file))));
-        Map<String, Object> bootstrap = new HashMap<>(Map.of("dcs", Map.of("postgresql", dynamic)));
+        Map<String, Object> dcs = new HashMap<>(Map.of("postgresql", dynamic));
+        if (!slots(cluster).isEmpty()) {
+            dcs.put("slots", slots(cluster));
+        }
+        Map<String, Object> bootstrap = new HashMap<>(Map.of("dcs", dcs));
         bootstrap.put("initdb", null);
         return listening(
                 cluster.patched(Map.of("bootstrap", bootstrap, "postgresql", local())), member);
+    }
+
+    /** Only a permanent slot follows the primary. A member takes the slot of its own name. */
+    private Map<String, Object> slots(ClusterSpec cluster) {
+        return server.slots().stream()
+                .filter(
+                        slot ->
+                                cluster.members().stream()
+                                        .noneMatch(it -> SlotName.of(it.name()).equals(slot)))
+                .collect(Collectors.toMap(slot -> slot, _ -> Map.of("type", "physical")));
     }
 
     private Map<String, Object> local() {
@@ -104,6 +125,11 @@ public record TakeoverSettings(ExistingServer server) {
         shared.keySet().removeAll(REPLACED);
         // pg_rewind needs it.
         shared.remove("wal_log_hints");
+        // Otherwise no commit would wait for the synchronous standby.
+        if (StrictMode.isSynchronous(DynamicSettings.of(cluster))
+                && server.setting("synchronous_commit").matches("off|local")) {
+            shared.put("synchronous_commit", "on");
+        }
         // A cluster cannot run with a value such as wal_level = minimal, so its default applies.
         shared.entrySet()
                 .removeIf(

@@ -93,8 +93,11 @@ final class ApplyCommand extends CtlCommand {
                             warn(text);
                             warnings.add(text);
                         });
-        if (!dryRun) {
-            new SecretFiles(directory.path()).protect(cluster, console()::line, this::warn);
+        SecretFiles secrets = new SecretFiles(directory.path());
+        if (dryRun) {
+            secrets.warnOfWrittenSecrets(this::warn);
+        } else {
+            secrets.protect(cluster, console()::line, this::warn);
         }
         return new Apply(
                         surroundings(),

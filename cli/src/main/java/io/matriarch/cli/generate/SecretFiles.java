@@ -94,14 +94,9 @@ public record SecretFiles(Path directory) {
                         "Moved the keys and passwords to %s. Git ignores it, so keep a copy of it elsewhere."
                                 .formatted(directory.resolve(PREFIX)));
             }
-            List<String> written = extraction(source).paths();
-            if (!written.isEmpty()) {
-                warnings.accept(
-                        "cluster.yml has a secret in %s; before you commit that file, move the value to %s, and write secret(NAME) instead"
-                                .formatted(String.join(", ", written), Passwords.FILE));
-            }
+            boolean written = warnOfWrittenSecrets(warnings);
             restrict(
-                    Stream.concat(all(cluster), Stream.of(source).filter(_ -> !written.isEmpty())),
+                    Stream.concat(all(cluster), Stream.of(source).filter(_ -> written)),
                     output,
                     warnings);
         } catch (IOException e) {
@@ -110,6 +105,17 @@ public record SecretFiles(Path directory) {
                             .formatted(directory.resolve(PREFIX), ErrorText.of(e)),
                     e);
         }
+    }
+
+    /** Returns whether {@code cluster.yml} itself has a secret. Changes nothing. */
+    public boolean warnOfWrittenSecrets(Consumer<String> warnings) {
+        List<String> written = extraction(directory.resolve(ClusterSpecFile.NAME)).paths();
+        if (!written.isEmpty()) {
+            warnings.accept(
+                    "cluster.yml has a secret in %s; before you commit that file, move the value to %s, and write secret(NAME) instead"
+                            .formatted(String.join(", ", written), Passwords.FILE));
+        }
+        return !written.isEmpty();
     }
 
     private void ignore(boolean earlierLayout) throws IOException {

@@ -42,7 +42,7 @@ public record RollingPatch(CtlSession session, Hosts hosts, Duration timeout) im
 
     @Override
     public String name() {
-        return "patching";
+        return "rolling update";
     }
 
     @Override

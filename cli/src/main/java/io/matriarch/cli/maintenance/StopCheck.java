@@ -1,5 +1,6 @@
 package io.matriarch.cli.maintenance;
 
+import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -8,6 +9,7 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.plugin.RaftAdministration;
 import io.matriarch.engine.rest.ClusterSettings;
+import io.matriarch.engine.restore.RestoreOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +76,13 @@ public record StopCheck(ClusterHealth health, List<RaftAdministration.Member> vo
                                                 .formatted(slot)));
         obstacles.addAll(unhealthyVoters(voter -> !isOn(voter, node)));
         obstacles.addAll(lacksSpare(node));
+        MaintenanceRunCodec.read(view())
+                .filter(run -> RestoreOrder.testIn(run).isEmpty())
+                .ifPresent(
+                        run ->
+                                obstacles.add(
+                                        "a procedure can stop another member: the "
+                                                + run.summary()));
         return obstacles;
     }
 

@@ -68,7 +68,12 @@ class TakeoverTest {
 
     private ExistingServer server() {
         return new ExistingServer(
-                ConfigFile.of(DRAFT.formatted(rule)), false, parameters, secrets, List.of());
+                ConfigFile.of(DRAFT.formatted(rule)),
+                false,
+                parameters,
+                secrets,
+                List.of(),
+                List.of("barman", "a"));
     }
 
     private ConfigFile generated() {
@@ -123,6 +128,15 @@ class TakeoverTest {
     }
 
     @Test
+    void commitsWaitForTheStandbyAndPhysicalSlotsFollowThePrimary() {
+        set("synchronous_commit", "off");
+        assertThat(generated().settings())
+                .containsEntry("bootstrap.dcs.postgresql.parameters.synchronous_commit", "on")
+                .containsEntry("bootstrap.dcs.slots.barman.type", "physical")
+                .doesNotContainKey("bootstrap.dcs.slots.a.type");
+    }
+
+    @Test
     void aServerWithItsOwnClientCaGetsNoCertificateOfTheCluster() {
         set("ssl_ca_file", "/clients.crt");
         assertThat(generated().text()).doesNotContain("sslcert", "clientcert");
@@ -162,6 +176,10 @@ class TakeoverTest {
         cluster.run(new Step.Install(List.of(node)), cluster.facts(NODES));
         cluster.hosts.get("h1").putAll(Map.of("takeover", "yes", "running", "yes"));
         cluster.hosts.get("h1").remove("foreign_server");
+        assertThat(steps())
+                .as("after a reboot, with ALTER SYSTEM still in effect")
+                .contains("Restart");
+        cluster.hosts.get("h1").remove("altered");
 
         assertThat(steps())
                 .contains("Complete")

@@ -105,6 +105,7 @@ class RollingPatchTest implements RollingPatch.Hosts {
 
         lost = "";
         cluster.server("pg2").state = "running";
+        assertThat(mayStop("pg3")).singleElement().asString().contains("rolling update");
         assertThat(run()).as(cluster::output).isEqualTo(Verdict.DONE);
         assertThat(reboots()).containsExactly("pg2", "pg3", "switchover", "pg1");
     }

@@ -29,7 +29,10 @@ record PostgresChecks(String binDir, Report report) {
         StoredDatabase database = new StoredDatabase(data);
         report.add(Fact.DATA_VERSION, TextFiles.read(data.resolve("PG_VERSION")));
         database.systemId().ifPresent(id -> report.add(Fact.SYSTEM_ID, id));
-        report.add(Fact.FOREIGN_SERVER, database.runsWithoutDaemon());
+        if (database.runsWithoutDaemon()) {
+            report.add(Fact.FOREIGN_SERVER, true);
+            checkEnvironment(database);
+        }
         checkPaths(data, Path.of(member.pgpass()), user);
         String program = Program.in(binDir, "postgres");
         if (!Program.exists(program)) {
@@ -52,6 +55,21 @@ record PostgresChecks(String binDir, Report report) {
         TextFiles.find("^([\\w.]+) *=", TextFiles.read(data.resolve("postgresql.auto.conf")))
                 .forEach(name -> report.add(Fact.ALTERED, name.toLowerCase(Locale.ROOT)));
         checkParameters(member.parameters());
+    }
+
+    private void checkEnvironment(StoredDatabase database) throws IOException {
+        Optional<Path> file =
+                database.debianStartFile().map(it -> it.resolveSibling("environment"));
+        List<String> names =
+                file.isEmpty()
+                        ? List.of()
+                        : TextFiles.find("^\\s*(\\w+)\\s*=", TextFiles.read(file.get()));
+        if (!names.isEmpty()) {
+            report.add(
+                    Fact.WARNING,
+                    "the daemon does not read %s; if the server needs %s, first add Environment lines with \"systemctl edit matriarch\" on all members"
+                            .formatted(file.get(), String.join(", ", names)));
+        }
     }
 
     private void checkPaths(Path data, Path pgpass, String user) throws IOException {
