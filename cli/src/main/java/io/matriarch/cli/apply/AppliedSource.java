@@ -44,12 +44,7 @@ record AppliedSource(Facts facts, ClusterDirectory directory, Source source) {
                                 node.host().has(Fact.CLUSTER_FILE)
                                         && node.host().belongsTo(node.files()))
                 .map(Node::host)
-                .max(
-                        Comparator.comparing(
-                                host ->
-                                        Revision.parse(host.get(Fact.REVISION))
-                                                .map(Revision::number)
-                                                .orElse(0L)));
+                .max(Comparator.comparing(HostFacts::revisionNumber));
     }
 
     /** Adds the step that records this run, and refuses the changes of an outdated directory. */

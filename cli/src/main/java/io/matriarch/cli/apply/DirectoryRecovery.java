@@ -7,7 +7,6 @@ import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Repository;
-import io.matriarch.cli.generate.Revision;
 import io.matriarch.cli.generate.SecretFiles;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
@@ -78,7 +77,7 @@ public record DirectoryRecovery(
                 throw new StepFailure(node.host() + ": it has none");
             }
             directory.record(SecretFiles.keyPairOf(node), file(own, Fact.KEY_PAIR));
-            if (revision(own) > revision(first)) {
+            if (own.revisionNumber() > first.revisionNumber()) {
                 warnings.accept(
                         "%s has a newer cluster.yml; delete this directory, and repeat the command with that host"
                                 .formatted(node.host()));
@@ -88,10 +87,6 @@ public record DirectoryRecovery(
                     "could not get the certificate of %s at %s; remove that member from cluster.yml until the CA is replaced"
                             .formatted(node.name(), e.getMessage()));
         }
-    }
-
-    private static long revision(HostFacts host) {
-        return Revision.parse(host.get(Fact.REVISION)).map(Revision::number).orElse(0L);
     }
 
     private static String file(HostFacts host, Fact fact) {

@@ -3,6 +3,7 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.Revision;
 import io.matriarch.engine.host.Fact;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +38,11 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
                         "another unit starts PostgreSQL in the member's data directory at boot; run \"%s\""
                                 ::formatted)
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Of the run that has last changed this host; 0 if there was none. */
+    long revisionNumber() {
+        return Revision.parse(get(Fact.REVISION)).map(Revision::number).orElse(0L);
     }
 
     Identity identity() {

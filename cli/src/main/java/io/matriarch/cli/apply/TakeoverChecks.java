@@ -27,8 +27,8 @@ record TakeoverChecks(
         implements SectionPlanner {
     private static final List<String> ROLES = List.of("superuser", "replication", "rewind");
 
-    /** For a run without a server to read. */
-    private record Refusal(Optional<String> reason) implements SectionPlanner {
+    /** For a run that takes nothing over, or could not read the server for this reason. */
+    private record NoServer(Optional<String> reason) implements SectionPlanner {
         @Override
         public void check(ApplyPlan plan) {
             reason.ifPresent(plan.obstacles::add);
@@ -43,7 +43,7 @@ record TakeoverChecks(
                                         node.host().has(Fact.FOREIGN_SERVER)
                                                 || !node.hasTakenOver());
         if (found.isEmpty()) {
-            return new Refusal(Optional.empty());
+            return new NoServer(Optional.empty());
         }
         Node node = found.get();
         try {
@@ -65,7 +65,7 @@ record TakeoverChecks(
             }
             return new TakeoverChecks(facts, node, server, tablespaces);
         } catch (StepFailure e) {
-            return new Refusal(
+            return new NoServer(
                     Optional.of(
                             "could not read the server of %s at %s"
                                     .formatted(node.name(), e.getMessage())));
