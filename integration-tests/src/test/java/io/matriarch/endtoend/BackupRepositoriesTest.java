@@ -333,7 +333,7 @@ class BackupRepositoriesTest {
         hosts.on(hosts.primary(), TOOL + "--type=diff backup");
         awaitBackups(hosts.primary(), 3);
         // The new hosts are not checked yet, and the result of the last restore test was lost.
-        assertThat(apply("")).contains("[2/2] test a restore", PASSED);
+        assertThat(apply("")).contains("[3/3] test a restore", PASSED);
     }
 
     private void generate(String options) throws Exception {
